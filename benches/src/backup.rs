@@ -13,13 +13,13 @@ use bytes::Bytes;
 use serde_json::Value;
 use woad_tests::{Node, eventually};
 
-use crate::lists::{wait_until_idle, create_users};
-use crate::load::{RunStats, RunSeries};
+use crate::harness::{BenchCluster, START_TIMEOUT, wait_until_ready};
+use crate::lists::{create_users, wait_until_idle};
+use crate::load::{RunSeries, RunStats};
 use crate::machine::{memory_mib, reset_peak_memory};
 use crate::report::{Report, ResultRow};
 use crate::scim::Provisioner;
-use crate::harness::{BenchCluster, START_TIMEOUT, wait_until_ready};
-use crate::{runner, peers};
+use crate::{peers, runner};
 
 use archive::Archive;
 use backup_dir::BackupDir;
@@ -56,9 +56,12 @@ impl PairedRuns {
 
     fn build_row(&self, name: String) -> anyhow::Result<ResultRow> {
         let ours = self.ours.median()?;
-        let row = ResultRow::new(name, ours.per_second, "people/s").with_note(format!("{:.2} s", ours.elapsed.as_secs_f64()));
+        let row =
+            ResultRow::new(name, ours.per_second, "people/s").with_note(format!("{:.2} s", ours.elapsed.as_secs_f64()));
         Ok(match self.theirs.median() {
-            Ok(theirs) => row.with_peer_rate(archive::PEER_NAME, theirs.per_second, self.ours.median_ratio(&self.theirs)?),
+            Ok(theirs) => {
+                row.with_peer_rate(archive::PEER_NAME, theirs.per_second, self.ours.median_ratio(&self.theirs)?)
+            }
             // The archive tools are missing, which has already been reported.
             Err(_) => row,
         })
@@ -67,7 +70,8 @@ impl PairedRuns {
 
 /// Obtains a recovery bundle by rotating the cluster key, since each bundle is handed out only once.
 async fn save_new_bundle(node: &Node, to: &Path) -> anyhow::Result<()> {
-    let response = node.admin.send("POST", "/v1/cluster/rotate-key", "", Bytes::new()).await?.expect_status(202)?.json()?;
+    let response =
+        node.admin.send("POST", "/v1/cluster/rotate-key", "", Bytes::new()).await?.expect_status(202)?.json()?;
     let bundle = response.get("recovery_bundle").context("no recovery bundle")?;
     std::fs::write(to, bundle.to_string())?;
     let ended = async || {

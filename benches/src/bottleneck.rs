@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::machine::{total_busy_time, cpu_time, total_cpus};
+use crate::machine::{cpu_time, total_busy_time, total_cpus};
 
 /// The utilisation above which a resource is the bottleneck. The remainder is lost to wake-ups and to the kernel's
 /// accounting.
@@ -68,7 +68,8 @@ impl CpuMeter {
 
     pub(crate) fn stop(&self) -> CpuUsage {
         let elapsed = self.start.elapsed().as_secs_f64();
-        let total = total_busy_time().zip(self.busy).map(|(now, before)| now.saturating_sub(before)).unwrap_or_default();
+        let total =
+            total_busy_time().zip(self.busy).map(|(now, before)| now.saturating_sub(before)).unwrap_or_default();
         let load = cpu_time(std::process::id()).saturating_sub(self.load);
         let cpus = f64::from(u32::try_from(total_cpus()).unwrap_or(1));
         CpuUsage { machine: total.as_secs_f64() / elapsed / cpus, load: load.as_secs_f64() / elapsed }
@@ -92,7 +93,11 @@ impl CpuUsage {
 
 /// Describes the bottleneck of a server that is pinned to its own CPU and used this percentage of it.
 pub(crate) fn describe_pinned(percent: f64) -> String {
-    if percent >= SATURATION * 100.0 { format!("server's core {percent:.0} %") } else { format!("load; core {percent:.0} %") }
+    if percent >= SATURATION * 100.0 {
+        format!("server's core {percent:.0} %")
+    } else {
+        format!("load; core {percent:.0} %")
+    }
 }
 
 #[cfg(test)]

@@ -6,27 +6,34 @@ use http::header::AUTHORIZATION;
 use woad_tests::PrivateKeyJwtClient;
 
 use crate::disk::FlushLatency;
-use crate::load::{RequestSpec, OnceWorkload};
-use crate::measure::{self, RUNS, ClusterRuns};
-use crate::report::{Report, ResultRow};
 use crate::harness::{BenchCluster, encode_form};
+use crate::load::{OnceWorkload, RequestSpec};
+use crate::measure::{self, ClusterRuns, RUNS};
+use crate::report::{Report, ResultRow};
 
 /// The number of concurrent requests, the same as for the refreshes that this is compared with.
 const IN_FLIGHT: usize = 64;
 const ASSERTIONS_PER_RUN: usize = 3_000;
 
 /// Adds the row, compared with the refresh rate measured in the same benchmark run.
-pub(crate) async fn run(cluster: &BenchCluster, refresh_rate: f64, flush: FlushLatency, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(
+    cluster: &BenchCluster,
+    refresh_rate: f64,
+    flush: FlushLatency,
+    report: &mut Report,
+) -> anyhow::Result<()> {
     let service = PrivateKeyJwtClient::create(cluster.admin()?, &cluster.realm, "signs").await?;
     let target = cluster.target_for(&cluster.client, cluster.followers()?)?.without_header(&AUTHORIZATION);
     let mut runs = ClusterRuns::default();
     for run in 0..=RUNS {
         let build_request = |number: usize| {
-            let form = encode_form(&PrivateKeyJwtClient::token_form(&service.sign_assertion(&format!("{run}-{number}"))?));
+            let form =
+                encode_form(&PrivateKeyJwtClient::token_form(&service.sign_assertion(&format!("{run}-{number}"))?));
             anyhow::Ok(RequestSpec::post("/token", form.into()))
         };
         let requests = (0..ASSERTIONS_PER_RUN).map(build_request).collect::<anyhow::Result<Vec<_>>>()?;
-        let result = measure::run_once(cluster, &target, IN_FLIGHT, &OnceWorkload::new(requests, StatusCode::OK)).await?;
+        let result =
+            measure::run_once(cluster, &target, IN_FLIGHT, &OnceWorkload::new(requests, StatusCode::OK)).await?;
         // The first run is a warm-up.
         if run > 0 {
             runs.add(result);

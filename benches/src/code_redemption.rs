@@ -8,10 +8,10 @@ use http::StatusCode;
 use woad_tests::TestApplication;
 
 use crate::disk::FlushLatency;
-use crate::load::{RequestSpec, OnceWorkload};
-use crate::measure::{self, RUNS, ClusterRuns};
+use crate::harness::{BenchCluster, Browser, RefreshMode, encode_form, obtain_code, register_application};
+use crate::load::{OnceWorkload, RequestSpec};
+use crate::measure::{self, ClusterRuns, RUNS};
 use crate::report::{Report, ResultRow};
-use crate::harness::{Browser, BenchCluster, RefreshMode, obtain_code, encode_form, register_application};
 
 /// The number of concurrent redemptions.
 const IN_FLIGHT: usize = 32;
@@ -51,6 +51,11 @@ pub(crate) async fn run(
         let workload = OnceWorkload::new(obtain_codes(&application, browsers).await?, StatusCode::OK);
         runs.add(measure::run_once(cluster, &target, IN_FLIGHT, &workload).await?);
     }
-    report.add(ResultRow::from_durable_runs(format!("codes redeemed, {IN_FLIGHT} in flight, follower of three"), &runs, flush, None)?);
+    report.add(ResultRow::from_durable_runs(
+        format!("codes redeemed, {IN_FLIGHT} in flight, follower of three"),
+        &runs,
+        flush,
+        None,
+    )?);
     Ok(())
 }

@@ -11,11 +11,11 @@ use http::header::{AUTHORIZATION, CONTENT_TYPE};
 use serde_json::{Value, json};
 use woad_tests::AdminClient;
 
-use crate::sign_in_burst::{CLIENTS, THINK_TIME, UntilWorkload};
-use crate::load::{RequestSpec, RunSeries, RepeatWorkload};
+use crate::harness::{BenchCluster, request_with_token, token_request};
+use crate::load::{RepeatWorkload, RequestSpec, RunSeries};
 use crate::report::{Report, ResultRow};
-use crate::harness::{BenchCluster, token_request, request_with_token};
-use crate::{runner, import, introspection, load};
+use crate::sign_in_burst::{CLIENTS, THINK_TIME, UntilWorkload};
+use crate::{import, introspection, load, runner};
 
 const READERS: usize = 32;
 const RUNS: usize = 5;
@@ -49,7 +49,10 @@ async fn save_policies(cluster: &BenchCluster, count: usize) -> anyhow::Result<(
 
 async fn measure_decisions(cluster: &BenchCluster, users: &[String], report: &mut Report) -> anyhow::Result<()> {
     let ([follower, _], token) = (cluster.followers()?, introspection::issue_client_token(cluster).await?);
-    let evaluator = cluster.target(follower)?.without_header(&AUTHORIZATION).with_header(AUTHORIZATION, &format!("Bearer {token}"))?;
+    let evaluator = cluster
+        .target(follower)?
+        .without_header(&AUTHORIZATION)
+        .with_header(AUTHORIZATION, &format!("Bearer {token}"))?;
     let evaluator = evaluator.without_header(&CONTENT_TYPE).with_header(CONTENT_TYPE, "application/json")?;
     let (introspector, introspect_requests) = (cluster.target(follower)?, [request_with_token("/introspect", &token)]);
     let mut results = Vec::new();
@@ -66,14 +69,31 @@ async fn measure_decisions(cluster: &BenchCluster, users: &[String], report: &mu
         evaluator.send_once(&requests[0]).await?;
         let (mut ours, mut theirs) = (RunSeries::default(), RunSeries::default());
         for _ in 0..RUNS {
-            theirs.add(load::run(&introspector, READERS, &RepeatWorkload::new(&introspect_requests, RUN_DURATION, "\"active\":true")).await?);
-            ours.add(load::run(&evaluator, READERS, &RepeatWorkload::new(&requests, RUN_DURATION, "\"decision\":true")).await?);
+            theirs.add(
+                load::run(
+                    &introspector,
+                    READERS,
+                    &RepeatWorkload::new(&introspect_requests, RUN_DURATION, "\"active\":true"),
+                )
+                .await?,
+            );
+            ours.add(
+                load::run(&evaluator, READERS, &RepeatWorkload::new(&requests, RUN_DURATION, "\"decision\":true"))
+                    .await?,
+            );
         }
-        let row = ResultRow::from_series(format!("decisions among {count} policies, follower of three, {READERS} clients"), &ours)?;
+        let row = ResultRow::from_series(
+            format!("decisions among {count} policies, follower of three, {READERS} clients"),
+            &ours,
+        )?;
         report.add(row.with_peer("introspections at the same node", &theirs, &ours)?);
         results.push(ours);
     }
-    report.add(ResultRow::from_series("decisions among 10000 policies", &results[1])?.with_peer_latency("among 10", &results[0], &results[1])?);
+    report.add(ResultRow::from_series("decisions among 10000 policies", &results[1])?.with_peer_latency(
+        "among 10",
+        &results[0],
+        &results[1],
+    )?);
     Ok(())
 }
 
@@ -100,7 +120,9 @@ async fn measure_dry_run(cluster: &BenchCluster, members: &[String], report: &mu
     let (mut baseline, mut loaded, mut elapsed) = (RunSeries::default(), RunSeries::default(), Duration::ZERO);
     for _ in 0..3 {
         let start = Instant::now();
-        baseline.add(load::run(&target, CLIENTS, &UntilWorkload::new(&request, &|| start.elapsed() > 2 * RUN_DURATION)).await?);
+        baseline.add(
+            load::run(&target, CLIENTS, &UntilWorkload::new(&request, &|| start.elapsed() > 2 * RUN_DURATION)).await?,
+        );
         let (finished, start) = (Cell::new(false), Instant::now());
         let run_dry_run = async {
             let affected = dry_run_user_ids(&follower.admin.with_long_timeout(), cluster).await;
@@ -151,9 +173,13 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         cluster.realm.create_client_from(admin, &json!({ "client_id": "jobs", "client": jobs })).await?;
         let mut members = Vec::new();
         for name in (0..count).step_by(count / MEMBERS).map(import::imported_user_name) {
-            send_admin_request(admin, "PUT", &format!("{realm}/groups/name:editors/members/name:{name}"), &Value::Null).await?;
+            send_admin_request(admin, "PUT", &format!("{realm}/groups/name:editors/members/name:{name}"), &Value::Null)
+                .await?;
             members.push(
-                admin.get_json(&format!("{realm}/users/name:{name}")).await?["id"].as_str().context("no id")?.to_owned(),
+                admin.get_json(&format!("{realm}/users/name:{name}")).await?["id"]
+                    .as_str()
+                    .context("no id")?
+                    .to_owned(),
             );
         }
         cluster.settle().await?;

@@ -7,10 +7,10 @@ use http::StatusCode;
 
 use crate::disk::FlushLatency;
 use crate::etcd::{self, KvCluster};
-use crate::load::{self, RequestSpec, MintWorkload, OnceWorkload, RunSeries};
-use crate::measure::{self, RUNS, ClusterRun, ClusterRuns};
+use crate::harness::{BenchCluster, request_with_token, token_request};
+use crate::load::{self, MintWorkload, OnceWorkload, RequestSpec, RunSeries};
+use crate::measure::{self, ClusterRun, ClusterRuns, RUNS};
 use crate::report::{Report, ResultRow, format_duration};
-use crate::harness::{BenchCluster, token_request, request_with_token};
 
 /// The number of connections over which tokens are issued in advance.
 const MINT_CONNECTIONS: usize = 24;
@@ -70,8 +70,11 @@ pub(crate) async fn run(
         runs.add(measure(cluster, plan).await?);
     }
     let delay = plan.flush_delay.map(|delay| format!(", flush + {}", format_duration(delay))).unwrap_or_default();
-    let name =
-        format!("durable transactions, {} in flight, follower of three{delay}{}", plan.in_flight, cluster.protocol_suffix());
+    let name = format!(
+        "durable transactions, {} in flight, follower of three{delay}{}",
+        plan.in_flight,
+        cluster.protocol_suffix()
+    );
     let mut row = ResultRow::from_durable_runs(name, &runs, flush, plan.flush_delay)?;
     if etcd.is_some() {
         row = row.with_peer("etcd, puts to its leader", &puts, &runs.rates())?;

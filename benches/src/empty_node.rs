@@ -4,10 +4,10 @@ use std::time::{Duration, Instant};
 
 use woad_tests::Node;
 
+use crate::harness::{START_TIMEOUT, wait_until_ready};
 use crate::load::median;
 use crate::machine::{cpu_time, memory_mib};
 use crate::report::{Report, ResultRow};
-use crate::harness::{START_TIMEOUT, wait_until_ready};
 
 /// The number of starts to time.
 const STARTS: usize = 5;

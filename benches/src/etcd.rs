@@ -13,12 +13,12 @@ use tokio::process::Child;
 use tonic::transport::{Channel, Endpoint, Uri};
 use woad_tests::{eventually, free_address};
 
+use crate::harness::{ClientTls, ProcessWrapper};
 use crate::load::RunStats;
 use crate::peers;
 use crate::rpc::kv_client::KvClient;
 use crate::rpc::maintenance_client::MaintenanceClient;
 use crate::rpc::{PutRequest, RangeRequest, StatusRequest, StatusResponse};
-use crate::harness::{ClientTls, ProcessWrapper};
 
 /// A cluster that takes longer than this to form has failed.
 const FORM_TIMEOUT: Duration = Duration::from_secs(30);
@@ -67,7 +67,11 @@ fn bench_key(number: usize) -> Vec<u8> {
 impl KvCluster {
     /// Starts three etcd members with the given wrapper, if etcd is installed. If `tls` is given, clients use TLS with
     /// the server certificate in the directory.
-    pub(crate) async fn start_etcd(dir: &Path, wrapper: ProcessWrapper, tls: Option<&ClientTls>) -> anyhow::Result<Option<Self>> {
+    pub(crate) async fn start_etcd(
+        dir: &Path,
+        wrapper: ProcessWrapper,
+        tls: Option<&ClientTls>,
+    ) -> anyhow::Result<Option<Self>> {
         let Some(program) = peers::find("etcd") else { return Ok(None) };
         let addresses: Vec<(SocketAddr, SocketAddr)> =
             (0..3).map(|_| Ok((free_address()?, free_address()?))).collect::<anyhow::Result<_>>()?;
@@ -199,7 +203,8 @@ async fn run_worker(
                 client.put(put).await?;
             }
             KvWorkload::Gets(_) | KvWorkload::LocalGets(_) => {
-                let get = RangeRequest { key: bench_key(number), serializable: matches!(workload, KvWorkload::LocalGets(_)) };
+                let get =
+                    RangeRequest { key: bench_key(number), serializable: matches!(workload, KvWorkload::LocalGets(_)) };
                 ensure!(client.range(get).await?.into_inner().count == 1, "a key is missing");
             }
         }

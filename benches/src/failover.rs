@@ -8,9 +8,9 @@ use futures::future::join_all;
 use http::StatusCode;
 
 use crate::bottleneck::{CpuMeter, WaitCause};
-use crate::load::{self, RequestSpec, LoadTarget, MintWorkload};
+use crate::harness::{BenchCluster, START_TIMEOUT, request_with_token, token_request, wait_until_ready};
+use crate::load::{self, LoadTarget, MintWorkload, RequestSpec};
 use crate::report::{Report, ResultRow};
-use crate::harness::{BenchCluster, START_TIMEOUT, token_request, wait_until_ready, request_with_token};
 
 /// The number of times that each scenario is run.
 const REPETITIONS: usize = 3;
@@ -153,7 +153,8 @@ pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyh
     let (mut runs, mut durations) = (Vec::new(), Vec::new());
     for _ in 0..REPETITIONS {
         let revocations = mint_revocation_requests(cluster).await?;
-        let targets: Vec<LoadTarget> = cluster.nodes().iter().map(|node| cluster.target(node)).collect::<Result<_, _>>()?;
+        let targets: Vec<LoadTarget> =
+            cluster.nodes().iter().map(|node| cluster.target(node)).collect::<Result<_, _>>()?;
         let admin = cluster.admin()?;
         let (observations, transfer_time) = observe_during(targets, &revocations, async {
             let start = Instant::now();

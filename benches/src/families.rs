@@ -8,7 +8,7 @@ use anyhow::ensure;
 use futures::stream::{self, StreamExt as _, TryStreamExt as _};
 use woad_tests::{TestApplication, TestUser};
 
-use crate::harness::{self, Browser, BenchCluster, open_browser};
+use crate::harness::{self, BenchCluster, Browser, open_browser};
 
 /// The number of concurrent sign-ins. Password hashing saturates the machine.
 const CONCURRENT_SIGN_INS: usize = 6;

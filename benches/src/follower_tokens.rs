@@ -1,10 +1,10 @@
 //! Token issuance at a follower of three nodes, where a quorum must confirm the state that each token is based on.
 
 use crate::bottleneck::WaitCause;
+use crate::harness::{BenchCluster, token_request};
 use crate::load::RepeatWorkload;
 use crate::measure::{self, READERS, RUN_DURATIONS};
 use crate::report::{Report, ResultRow};
-use crate::harness::{BenchCluster, token_request};
 
 /// Runs the benchmark and adds its row.
 pub(crate) async fn run(cluster: &BenchCluster, report: &mut Report) -> anyhow::Result<()> {

@@ -11,13 +11,13 @@ use serde_json::{Value, json};
 use woad_tests::Node;
 
 use crate::bottleneck;
-use crate::load::{RequestSpec, LoadTarget, RepeatWorkload, Workload};
+use crate::harness::{SCOPE, create_realm, encode_form, token_request};
+use crate::load::{LoadTarget, RepeatWorkload, RequestSpec, Workload};
 use crate::measure::{READERS, RUNS};
 use crate::oidc_provider::OidcProvider;
 use crate::pinned::{self, PinnedRun};
 use crate::report::{Report, ResultRow};
 use crate::tokens::PEER_WARM_UP;
-use crate::harness::{SCOPE, token_request, encode_form, create_realm};
 
 const DEVICE_CODE_GRANT: &str = "urn:ietf:params:oauth:grant-type:device_code";
 const TOKEN_EXCHANGE_GRANT: &str = "urn:ietf:params:oauth:grant-type:token-exchange";
@@ -54,15 +54,22 @@ async fn build_poll_requests(target: &LoadTarget, path: &'static str) -> anyhow:
     let mut polls = Vec::new();
     for _ in 0..DEVICES {
         let code = fetch_field(target, &start, "device_code").await?;
-        polls.push(RequestSpec::post("/token", encode_form(&[("grant_type", DEVICE_CODE_GRANT), ("device_code", &code)]).into()));
+        polls.push(RequestSpec::post(
+            "/token",
+            encode_form(&[("grant_type", DEVICE_CODE_GRANT), ("device_code", &code)]).into(),
+        ));
     }
     Ok(polls)
 }
 
 async fn build_exchange_requests(target: &LoadTarget) -> anyhow::Result<Vec<RequestSpec>> {
     let token = fetch_field(target, &token_request(), "access_token").await?;
-    let params =
-        [("grant_type", TOKEN_EXCHANGE_GRANT), ("subject_token", &token), ("subject_token_type", ACCESS_TOKEN_TYPE), ("scope", SCOPE)];
+    let params = [
+        ("grant_type", TOKEN_EXCHANGE_GRANT),
+        ("subject_token", &token),
+        ("subject_token_type", ACCESS_TOKEN_TYPE),
+        ("scope", SCOPE),
+    ];
     Ok(vec![RequestSpec::post("/token", encode_form(&params).into())])
 }
 
@@ -76,7 +83,12 @@ struct GrantServer<'a> {
 
 impl<'a> GrantServer<'a> {
     async fn new(target: &'a LoadTarget, process: u32, device_path: &'static str) -> anyhow::Result<Self> {
-        Ok(Self { target, process, polls: build_poll_requests(target, device_path).await?, exchange: build_exchange_requests(target).await? })
+        Ok(Self {
+            target,
+            process,
+            polls: build_poll_requests(target, device_path).await?,
+            exchange: build_exchange_requests(target).await?,
+        })
     }
 
     async fn measure(&self, scenario: GrantScenario) -> anyhow::Result<PinnedRun> {
@@ -142,7 +154,8 @@ pub(crate) async fn run(node: &Node, dir: &Path, cpu: Option<usize>, report: &mu
         }
         let placement = if cpu.is_some() { "one node on one core" } else { "one node" };
         let rates = PinnedRun::to_series(&our_runs);
-        let mut row = ResultRow::from_series(format!("{}, {placement}, {READERS} connections", scenario.name()), &rates)?;
+        let mut row =
+            ResultRow::from_series(format!("{}, {placement}, {READERS} connections", scenario.name()), &rates)?;
         let median_run = PinnedRun::median(our_runs)?;
         if cpu.is_some() {
             row = row.with_bottleneck(bottleneck::describe_pinned(median_run.server.percent));

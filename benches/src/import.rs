@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 
 use anyhow::ensure;
 use tokio::process::Command;
-use woad_tests::program;
+use woad_tests::find_program;
 
-use crate::runner;
+use crate::harness::BenchCluster;
 use crate::load;
 use crate::report::{Report, ResultRow};
+use crate::runner;
 use crate::scim::Provisioner;
-use crate::harness::BenchCluster;
 
 /// The number of concurrent SCIM creates; more do not increase the rate.
 const IN_FLIGHT: usize = 64;
@@ -78,8 +78,11 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
 
         let cluster = BenchCluster::start(dir).await?;
         let (rate, slowdown) = import_users(&cluster, count).await?;
-        let row =
-            ResultRow::new(format!("woadctl import file: {count} people without passwords, follower of three"), rate, "/s");
+        let row = ResultRow::new(
+            format!("woadctl import file: {count} people without passwords, follower of three"),
+            rate,
+            "/s",
+        );
         let peer = format!("the same by SCIM, {IN_FLIGHT} in flight");
         let note = format!("the last tenth took {slowdown:.2} times as long as the first");
         report.add(row.with_peer_rate(&peer, by_scim, rate / by_scim).with_note(note));

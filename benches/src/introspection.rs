@@ -2,12 +2,12 @@
 
 use anyhow::Context as _;
 
-use crate::etcd::{self, KvCluster};
 use crate::bottleneck::WaitCause;
-use crate::load::{self, MintWorkload, RunSeries, RepeatWorkload};
-use crate::measure::{self, READERS, RUNS, ClusterRuns, RUN_DURATIONS};
+use crate::etcd::{self, KvCluster};
+use crate::harness::{BenchCluster, request_with_token, token_request};
+use crate::load::{self, MintWorkload, RepeatWorkload, RunSeries};
+use crate::measure::{self, ClusterRuns, READERS, RUN_DURATIONS, RUNS};
 use crate::report::{Report, ResultRow};
-use crate::harness::{BenchCluster, token_request, request_with_token};
 
 /// The size of the values read from etcd: about that of a client record.
 const VALUE_BYTES: usize = 750;

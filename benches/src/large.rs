@@ -9,9 +9,9 @@ mod users;
 
 use anyhow::{Context as _, bail};
 
+use crate::harness::BenchCluster;
 use crate::runner;
 use crate::scim::Provisioner;
-use crate::harness::BenchCluster;
 
 /// The numbers of users, families and tokens.
 #[derive(Clone, Copy, Debug)]
@@ -37,7 +37,11 @@ impl DatasetSizes {
                 "--tokens" => &mut sizes.tokens,
                 _ => bail!("unknown option {name:?}: expected --users, --families or --tokens"),
             };
-            *size = number.parse().ok().filter(|number| *number > 0).with_context(|| format!("not a positive number: {number}"))?;
+            *size = number
+                .parse()
+                .ok()
+                .filter(|number| *number > 0)
+                .with_context(|| format!("not a positive number: {number}"))?;
         }
         Ok(sizes)
     }

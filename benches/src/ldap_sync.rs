@@ -6,11 +6,11 @@ use anyhow::{Context as _, ensure};
 use serde_json::{Value, json};
 use woad_tests::{Slapd, eventually};
 
+use crate::harness::BenchCluster;
 use crate::machine::{memory_mib, reset_peak_memory};
 use crate::report::{Report, ResultRow};
 use crate::scim::{Provisioner, user_name};
-use crate::harness::BenchCluster;
-use crate::{runner, load};
+use crate::{load, runner};
 
 /// The number of concurrent SCIM creates; more do not increase the rate.
 const IN_FLIGHT: usize = 64;
@@ -79,8 +79,12 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
                 "{} log entries; leader memory {:.0} MiB before, {:.0} at peak",
                 run.log_entries, run.memory_mib.0, run.memory_mib.1
             );
-            ResultRow::new(format!("directory: {count} people from slapd, {name}, leader of three"), run.per_second, "/s")
-                .with_note(note)
+            ResultRow::new(
+                format!("directory: {count} people from slapd, {name}, leader of three"),
+                run.per_second,
+                "/s",
+            )
+            .with_note(note)
         };
         let first = run_sync(&cluster, count).await?;
         let peer = format!("as many by SCIM, {IN_FLIGHT} in flight ({scim_mib:.0} MiB at most)");

@@ -1,9 +1,9 @@
 //! Lists on a single node: every way to get, list, search and sort users and groups, over SCIM and in the console, with
 //! few users and with many.
 
+mod console;
 mod groups;
 mod scenarios;
-mod console;
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -13,14 +13,14 @@ use http::StatusCode;
 
 use self::groups::{CreatedGroups, MEMBERS_PER_GROUP};
 use self::scenarios::{ListScenario, scim_scenarios};
-use crate::runner;
 use crate::bottleneck::{CpuMeter, WaitCause};
-use crate::load::{self, RequestSpec, LoadTarget, RunSeries, RepeatWorkload};
-use crate::machine::{cpu_time, memory_mib};
-use crate::measure::{RUNS, RUN_DURATIONS};
-use crate::report::{Report, ResultRow, print_progress};
-use crate::scim::{Provisioner, USERS_PATH};
 use crate::harness::{BenchCluster, START_TIMEOUT, wait_until_ready};
+use crate::load::{self, LoadTarget, RepeatWorkload, RequestSpec, RunSeries};
+use crate::machine::{cpu_time, memory_mib};
+use crate::measure::{RUN_DURATIONS, RUNS};
+use crate::report::{Report, ResultRow, print_progress};
+use crate::runner;
+use crate::scim::{Provisioner, USERS_PATH};
 
 /// The number of users to compare with.
 const BASELINE_USERS: usize = 1_000;
@@ -36,7 +36,8 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(120);
 pub(crate) async fn create_users(target: &LoadTarget, provisioner: &Provisioner, count: usize) -> anyhow::Result<()> {
     let (in_flight, progress_step) = CREATES;
     while provisioner.created() < count {
-        load::run(target, in_flight, &provisioner.create_workload(progress_step.min(count - provisioner.created()))).await?;
+        load::run(target, in_flight, &provisioner.create_workload(progress_step.min(count - provisioner.created())))
+            .await?;
         print_progress(&format!("{} users", provisioner.created()));
     }
     Ok(())
@@ -99,16 +100,22 @@ async fn measure(few: &PopulatedNode, many: &PopulatedNode, report: &mut Report)
     let users = many.provisioner.created();
     for (small, large) in few.scenarios().await?.iter().zip(&many.scenarios().await?) {
         let (warm_up, run) = RUN_DURATIONS;
-        let bytes = large.target.send(0, large.requests.first().context("the scenario has no requests")?).await?.body().len();
+        let bytes =
+            large.target.send(0, large.requests.first().context("the scenario has no requests")?).await?.body().len();
         load::run(&small.target, CLIENTS, &RepeatWorkload::new(&small.requests, warm_up, small.needle)).await?;
         load::run(&large.target, CLIENTS, &RepeatWorkload::new(&large.requests, warm_up, large.needle)).await?;
         let (mut theirs, mut ours, meter) = (RunSeries::default(), RunSeries::default(), CpuMeter::start());
         for _ in 0..RUNS {
-            theirs.add(load::run(&small.target, CLIENTS, &RepeatWorkload::new(&small.requests, run, small.needle)).await?);
-            ours.add(load::run(&large.target, CLIENTS, &RepeatWorkload::new(&large.requests, run, large.needle)).await?);
+            theirs.add(
+                load::run(&small.target, CLIENTS, &RepeatWorkload::new(&small.requests, run, small.needle)).await?,
+            );
+            ours.add(
+                load::run(&large.target, CLIENTS, &RepeatWorkload::new(&large.requests, run, large.needle)).await?,
+            );
         }
         let limit = meter.stop().bottleneck(WaitCause::RoundTrips);
-        let row = ResultRow::from_series(format!("{}, {CLIENTS} clients, {users} users", large.name), &ours)?.with_bottleneck(limit);
+        let row = ResultRow::from_series(format!("{}, {CLIENTS} clients, {users} users", large.name), &ours)?
+            .with_bottleneck(limit);
         let row = row.with_peer_latency(&format!("with {} users", few.provisioner.created()), &theirs, &ours)?;
         report.add(row.with_comparison(&format!("{} KiB", bytes.div_ceil(1024))));
     }
@@ -123,7 +130,8 @@ async fn time_until_lists_complete(cluster: &mut BenchCluster, provisioner: &Pro
     node.start(None)?;
     wait_until_ready(node, START_TIMEOUT).await?;
     let target = provisioner.target([cluster.leader()?], cluster)?;
-    let search_all = RequestSpec::get(format!("{USERS_PATH}?count=0&filter={}", crate::harness::url_encode("userName co \"user\"")));
+    let search_all =
+        RequestSpec::get(format!("{USERS_PATH}?count=0&filter={}", crate::harness::url_encode("userName co \"user\"")));
     while target.send_once(&search_all).await? != StatusCode::OK {
         ensure!(start.elapsed() < SETTLE_TIMEOUT, "the lists are not complete within {SETTLE_TIMEOUT:?}");
         tokio::time::sleep(Duration::from_millis(50)).await;
@@ -143,14 +151,22 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         let mut many = PopulatedNode::new(&dir.join("many"), BASELINE_USERS).await?;
         let (target, start) = (many.target()?, Instant::now());
         create_users(&target, &many.provisioner, count).await?;
-        report.add(creation_rate_row(format!("{count} users made by SCIM at one node"), count.saturating_sub(BASELINE_USERS), start)?);
+        report.add(creation_rate_row(
+            format!("{count} users made by SCIM at one node"),
+            count.saturating_sub(BASELINE_USERS),
+            start,
+        )?);
         let start = Instant::now();
         many.groups.create_up_to(&target, count / MEMBERS_PER_GROUP).await?;
         let name = format!("{} groups of {MEMBERS_PER_GROUP} made, their members", count / MEMBERS_PER_GROUP);
         report.add(creation_rate_row(name, count.saturating_sub(BASELINE_USERS), start)?);
         wait_until_idle(&many.cluster).await?;
         measure(&few, &many, report).await?;
-        report.add(ResultRow::new(format!("memory (RSS) with {count} users, after these lists"), many.memory()?, "MiB"));
+        report.add(ResultRow::new(
+            format!("memory (RSS) with {count} users, after these lists"),
+            many.memory()?,
+            "MiB",
+        ));
         let until_complete = time_until_lists_complete(&mut many.cluster, &many.provisioner).await?;
         let name = format!("start of a node with {count} users until its lists are whole");
         report.add(ResultRow::new(name, until_complete.as_secs_f64() * 1e3, "ms"));

@@ -16,7 +16,7 @@ use http_body_util::Full;
 use woad_tests::Client;
 
 pub(crate) use self::series::RunSeries;
-pub(crate) use self::workloads::{MintWorkload, OnceWorkload, RepeatWorkload, CountedWorkload};
+pub(crate) use self::workloads::{CountedWorkload, MintWorkload, OnceWorkload, RepeatWorkload};
 use crate::harness::http::HttpConnection;
 use crate::harness::{ClientTls, basic_auth_header};
 
@@ -38,8 +38,10 @@ impl LoadTarget {
     /// Creates a target that posts forms to these addresses in rotation, for this host and authenticated as this
     /// client.
     pub(crate) fn for_client(to: Vec<SocketAddr>, host: &str, client: &Client) -> anyhow::Result<Self> {
-        let target = Self { addresses: to, headers: HeaderMap::new(), distinct_sources: false, think_time: None, tls: None };
-        target.with_header(HOST, host)?
+        let target =
+            Self { addresses: to, headers: HeaderMap::new(), distinct_sources: false, think_time: None, tls: None };
+        target
+            .with_header(HOST, host)?
             .with_header(AUTHORIZATION, &basic_auth_header(client))?
             .with_header(CONTENT_TYPE, "application/x-www-form-urlencoded")
     }
@@ -187,7 +189,8 @@ pub(crate) async fn run(target: &LoadTarget, connections: usize, workload: &dyn 
     let targets = target.addresses.iter().cycle().take(connections).enumerate();
     let open = try_join_all(targets.map(|(number, to)| target.connect(number, *to))).await?;
     let start = Instant::now();
-    let workers = open.into_iter().enumerate().map(|(number, connection)| run_worker(target, number, connection, workload));
+    let workers =
+        open.into_iter().enumerate().map(|(number, connection)| run_worker(target, number, connection, workload));
     let workers = try_join_all(workers).await?;
     let elapsed = start.elapsed();
     let mut latencies: Vec<Duration> = workers.into_iter().flatten().collect();

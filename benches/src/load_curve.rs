@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use woad_tests::Node;
 
+use crate::bottleneck::{self, CpuMeter, WaitCause};
 use crate::durable_writes;
 use crate::etcd::{self, KvCluster};
-use crate::bottleneck::{self, CpuMeter, WaitCause};
+use crate::harness::{BenchCluster, create_realm, register_machine_client, token_request};
 use crate::load::{self, LoadTarget, RepeatWorkload};
 use crate::machine::cpu_time;
-use crate::plot::{LoadCurve, ChartPanel, LoadPoint};
-use crate::report::{Report, ResultRow, CpuShare};
-use crate::harness::{BenchCluster, token_request, register_machine_client, create_realm};
+use crate::plot::{ChartPanel, LoadCurve, LoadPoint};
+use crate::report::{CpuShare, Report, ResultRow};
 
 /// The connection counts to measure. Each connection has one request in flight.
 const CONNECTIONS: [usize; 8] = [1, 2, 4, 8, 16, 32, 64, 128];
@@ -26,7 +26,11 @@ const TRANSACTIONS: [(usize, usize); 6] = [(1, 600), (4, 2000), (16, 4000), (64,
 fn add_panel(panel: ChartPanel, bottlenecks: &[String], report: &mut Report) {
     for (curve, bottleneck) in panel.curves.iter().zip(bottlenecks) {
         let name = format!("{}, {}: most under rising load", panel.title, curve.server);
-        report.add(ResultRow::new(name, curve.peak_rate(), "/s").with_bottleneck(bottleneck.clone()).with_note(curve.describe()));
+        report.add(
+            ResultRow::new(name, curve.peak_rate(), "/s")
+                .with_bottleneck(bottleneck.clone())
+                .with_note(curve.describe()),
+        );
     }
     report.add_panel(panel);
 }
@@ -41,9 +45,14 @@ pub(crate) async fn measure_tokens(node: &Node, pinned: bool, report: &mut Repor
     for connections in CONNECTIONS {
         load::run(&target, connections, &RepeatWorkload::new(&requests, WARM_UP, "access_token")).await?;
         let (before, meter) = (cpu_time(node.process_id()?), CpuMeter::start());
-        let rate = load::run(&target, connections, &RepeatWorkload::new(&requests, RUN_DURATION, "access_token")).await?;
+        let rate =
+            load::run(&target, connections, &RepeatWorkload::new(&requests, RUN_DURATION, "access_token")).await?;
         let server = CpuShare::new(cpu_time(node.process_id()?).saturating_sub(before), &rate);
-        bottleneck = if pinned { bottleneck::describe_pinned(server.percent) } else { meter.stop().bottleneck(WaitCause::PreviousRequest) };
+        bottleneck = if pinned {
+            bottleneck::describe_pinned(server.percent)
+        } else {
+            meter.stop().bottleneck(WaitCause::PreviousRequest)
+        };
         points.push(LoadPoint::new(connections, &rate));
     }
     let title = format!("Tokens, ES256, one node{}", if pinned { " on one core" } else { "" });
@@ -53,7 +62,11 @@ pub(crate) async fn measure_tokens(node: &Node, pinned: bool, report: &mut Repor
 }
 
 /// Measures the curve for durable transactions on three nodes.
-pub(crate) async fn measure_transactions(cluster: &BenchCluster, etcd: Option<&KvCluster>, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn measure_transactions(
+    cluster: &BenchCluster,
+    etcd: Option<&KvCluster>,
+    report: &mut Report,
+) -> anyhow::Result<()> {
     let (mut ours, mut theirs) = (Vec::new(), Vec::new());
     let (mut our_bottleneck, mut their_bottleneck) = (String::new(), String::new());
     for (in_flight, transactions) in TRANSACTIONS {
@@ -63,7 +76,11 @@ pub(crate) async fn measure_transactions(cluster: &BenchCluster, etcd: Option<&K
             theirs.push(LoadPoint::new(in_flight, &etcd.run(workload, in_flight).await?));
             their_bottleneck = meter.stop().bottleneck(WaitCause::Flush);
         }
-        let run = durable_writes::measure(cluster, durable_writes::DurablePlan { in_flight, transactions, flush_delay: None }).await?;
+        let run = durable_writes::measure(
+            cluster,
+            durable_writes::DurablePlan { in_flight, transactions, flush_delay: None },
+        )
+        .await?;
         ours.push(LoadPoint::new(in_flight, &run.rate));
         our_bottleneck = run.usage.bottleneck(WaitCause::Flush);
     }

@@ -30,7 +30,12 @@ pub(crate) fn description() -> String {
     let kernel: Vec<&str> = kernel.split('.').take(2).collect();
     let is_virtual = field("flags").is_some_and(|flags| flags.split(' ').any(|flag| flag == "hypervisor"));
     let machine = if is_virtual { ", virtual machine" } else { "" };
-    format!("{} × {}, Linux {}{machine}", available_cpus(), field("model name").unwrap_or("unknown processor"), kernel.join("."))
+    format!(
+        "{} × {}, Linux {}{machine}",
+        available_cpus(),
+        field("model name").unwrap_or("unknown processor"),
+        kernel.join(".")
+    )
 }
 
 /// Pins this process's only thread to one CPU, so that it does not compete with the server; `None` unpins it. Has no
@@ -121,7 +126,8 @@ impl MachineMonitor {
     /// Returns the observed load. Call it only after every child process has been waited for.
     pub(crate) fn stop(&self) -> MachineLoad {
         let ours = process_time(std::process::id()).map(|time| time.own + time.children).unwrap_or_default();
-        let total = total_busy_time().zip(self.busy).map(|(now, before)| now.saturating_sub(before)).unwrap_or_default();
+        let total =
+            total_busy_time().zip(self.busy).map(|(now, before)| now.saturating_sub(before)).unwrap_or_default();
         let cpus = u32::try_from(total_cpus()).unwrap_or(1);
         let share = total.saturating_sub(ours).as_secs_f64() / (self.started.elapsed() * cpus).as_secs_f64();
         MachineLoad {

@@ -4,15 +4,12 @@
 //! This process generates the load (one thread, HTTP/1.1 keep-alive over loopback); nodes and peers run as separate
 //! processes. Every result is the median of several runs, alternating between the peer and Woad.
 
-mod regression;
-mod client_assertions;
 mod backup;
-mod runner;
-mod reads_during_writes;
+mod bare_signer;
+mod bottleneck;
+mod client_assertions;
 mod code_redemption;
-mod sign_in_burst;
 mod decisions;
-mod ldap_sync;
 mod disk;
 mod durable_writes;
 mod empty_node;
@@ -21,11 +18,11 @@ mod failover;
 mod families;
 mod follower_tokens;
 mod grants;
+mod harness;
 mod import;
-mod saml_idp_search;
 mod introspection;
 mod large;
-mod bottleneck;
+mod ldap_sync;
 mod lists;
 mod load;
 mod load_curve;
@@ -34,22 +31,25 @@ mod measure;
 mod memory;
 mod oidc_provider;
 mod over_tls;
-mod suites;
 mod peers;
 mod pinned;
 mod plot;
 mod quick;
+mod reads_during_writes;
 mod refresh;
+mod regression;
 mod report;
+mod runner;
+mod saml_idp_search;
 mod scim;
 mod sign_in;
-mod bare_signer;
+mod sign_in_burst;
 mod slow_flush;
 mod store;
+mod suites;
 mod tokens;
 mod userinfo;
 mod voms;
-mod harness;
 
 #[allow(
     missing_docs,

@@ -5,10 +5,10 @@ use std::time::Duration;
 use woad_tests::Node;
 
 use crate::bottleneck::{CpuMeter, CpuUsage};
-use crate::load::{self, LoadTarget, RunStats, RunSeries, Workload, median};
+use crate::harness::{BenchCluster, MetricsSample};
+use crate::load::{self, LoadTarget, RunSeries, RunStats, Workload, median};
 use crate::machine::cpu_time;
 use crate::report::CpuShare;
-use crate::harness::{BenchCluster, MetricsSample};
 
 /// The number of runs per row, alternating with its peers'. There are many short runs because the machine's speed
 /// changes within seconds.
@@ -76,15 +76,22 @@ impl std::fmt::Display for ApplyStats {
 }
 
 /// Performs one run.
-pub(crate) async fn run_once(cluster: &BenchCluster, target: &LoadTarget, in_flight: usize, workload: &dyn Workload) -> anyhow::Result<ClusterRun> {
+pub(crate) async fn run_once(
+    cluster: &BenchCluster,
+    target: &LoadTarget,
+    in_flight: usize,
+    workload: &dyn Workload,
+) -> anyhow::Result<ClusterRun> {
     let leader = cluster.leader()?;
     let [first, second] = cluster.followers()?;
-    let before = [NodeSample::capture(leader).await?, NodeSample::capture(first).await?, NodeSample::capture(second).await?];
+    let before =
+        [NodeSample::capture(leader).await?, NodeSample::capture(first).await?, NodeSample::capture(second).await?];
     let (generator, meter) = (cpu_time(std::process::id()), CpuMeter::start());
     let rate = load::run(target, in_flight, workload).await?;
     let usage = meter.stop();
     let generator = CpuShare::new(cpu_time(std::process::id()).saturating_sub(generator), &rate);
-    let after = [NodeSample::capture(leader).await?, NodeSample::capture(first).await?, NodeSample::capture(second).await?];
+    let after =
+        [NodeSample::capture(leader).await?, NodeSample::capture(first).await?, NodeSample::capture(second).await?];
     let [leader_before, first_before, second_before] = &before;
     let [leader, first, second] = &after;
     let share = |after: &NodeSample, before: &NodeSample| CpuShare::new(after.cpu.saturating_sub(before.cpu), &rate);

@@ -2,9 +2,9 @@
 
 use woad_tests::Node;
 
+use crate::harness::BenchCluster;
 use crate::machine::memory_mib;
 use crate::report::{Report, ResultRow};
-use crate::harness::BenchCluster;
 
 /// Adds a row with the leader's memory, and the followers' for comparison.
 pub(crate) fn add_memory_row(cluster: &BenchCluster, when: &str, report: &mut Report) -> anyhow::Result<()> {

@@ -7,9 +7,9 @@ use anyhow::Context as _;
 use tokio::process::Child;
 use woad_tests::{Client, free_address};
 
+use crate::harness::{ProcessWrapper, SCOPE};
 use crate::load::LoadTarget;
 use crate::peers;
-use crate::harness::{SCOPE, ProcessWrapper};
 
 /// The running server, and the target for sending requests to it.
 pub(crate) struct OidcProvider {

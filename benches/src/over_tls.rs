@@ -5,15 +5,20 @@ use std::path::Path;
 use crate::disk::FlushLatency;
 use crate::durable_writes::{self, DurablePlan};
 use crate::etcd::KvCluster;
+use crate::harness::{BenchCluster, ProcessWrapper, SERVER_NAME};
 use crate::introspection;
 use crate::report::Report;
-use crate::harness::{BenchCluster, SERVER_NAME, ProcessWrapper};
 
 /// The plan for transactions through a follower.
 const PLAN: DurablePlan = DurablePlan { in_flight: 64, transactions: 3500, flush_delay: None };
 
 /// Runs the benchmarks and adds their rows. The cluster serves plain HTTP again afterwards.
-pub(crate) async fn run(cluster: &mut BenchCluster, dir: &Path, flush: FlushLatency, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(
+    cluster: &mut BenchCluster,
+    dir: &Path,
+    flush: FlushLatency,
+    report: &mut Report,
+) -> anyhow::Result<()> {
     let dir = dir.join("tls");
     std::fs::create_dir_all(&dir)?;
     cluster.processes.ca.issue(&[SERVER_NAME], &dir)?;

@@ -8,18 +8,17 @@ use std::time::Duration;
 use anyhow::Context as _;
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
-use woad_tests::{wrap_command, eventually};
+use woad_tests::{eventually, wrap_command};
 
-use crate::report::print_progress;
 use crate::harness::ProcessWrapper;
+use crate::report::print_progress;
 
 /// A start that takes longer than this has failed.
 const START_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Finds a program or script installed by `scripts/peers.sh`, in the directory that `WOAD_PEERS` names.
 pub(crate) fn find(name: &str) -> Option<PathBuf> {
-    let found =
-        std::env::var_os("WOAD_PEERS").map(|dir| PathBuf::from(dir).join(name)).filter(|path| path.exists());
+    let found = std::env::var_os("WOAD_PEERS").map(|dir| PathBuf::from(dir).join(name)).filter(|path| path.exists());
     if found.is_none() {
         print_progress(&format!("{name} is not in WOAD_PEERS: comparisons with it are skipped (see scripts/peers.sh)"));
     }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::load::{self, LoadTarget, RunStats, RunSeries, Workload, median};
+use crate::load::{self, LoadTarget, RunSeries, RunStats, Workload, median};
 use crate::machine::cpu_time;
 use crate::measure::{READERS, RUN_DURATIONS};
 use crate::report::CpuShare;
@@ -26,7 +26,11 @@ impl PinnedRun {
 }
 
 /// Performs one run against the process with this ID, after a shorter warm-up run that is not counted.
-pub(crate) async fn measure<W: Workload>(target: &LoadTarget, server: u32, workload: impl Fn(Duration) -> W) -> anyhow::Result<PinnedRun> {
+pub(crate) async fn measure<W: Workload>(
+    target: &LoadTarget,
+    server: u32,
+    workload: impl Fn(Duration) -> W,
+) -> anyhow::Result<PinnedRun> {
     let (warm_up, run_duration) = RUN_DURATIONS;
     load::run(target, READERS, &workload(warm_up)).await?;
     let (server_before, generator_before) = (cpu_time(server), cpu_time(std::process::id()));

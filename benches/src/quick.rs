@@ -7,14 +7,18 @@ use woad_tests::TestUser;
 use crate::disk::FlushLatency;
 use crate::etcd::KvCluster;
 use crate::families::{self, RefreshFamilies};
+use crate::harness::{
+    BenchCluster, Browser, ProcessWrapper, RefreshMode, create_users_with_passwords, join_groups, register_application,
+    start_nodes,
+};
 use crate::memory::add_memory_row;
-use crate::suites::{Suite, SuiteSelection};
 use crate::report::Report;
 use crate::scim::Provisioner;
-use crate::harness::{Browser, BenchCluster, RefreshMode, ProcessWrapper, join_groups, create_users_with_passwords, register_application, start_nodes};
+use crate::suites::{Suite, SuiteSelection};
 use crate::{
-    client_assertions, runner, code_redemption, sign_in_burst, durable_writes, empty_node, failover, follower_tokens, grants, introspection, load_curve,
-    machine, over_tls, refresh, scim, sign_in, slow_flush, store, tokens, userinfo, voms, harness,
+    client_assertions, code_redemption, durable_writes, empty_node, failover, follower_tokens, grants, harness,
+    introspection, load_curve, machine, over_tls, refresh, runner, scim, sign_in, sign_in_burst, slow_flush, store,
+    tokens, userinfo, voms,
 };
 
 /// The CPUs of the server and of the load generator, when each can have its own.
@@ -82,7 +86,12 @@ async fn run_single_node(dir: &Path, suites: &SuiteSelection, report: &mut Repor
     cluster.stop().await
 }
 
-async fn run_three_nodes(dir: &Path, suites: &SuiteSelection, flush: FlushLatency, report: &mut Report) -> anyhow::Result<()> {
+async fn run_three_nodes(
+    dir: &Path,
+    suites: &SuiteSelection,
+    flush: FlushLatency,
+    report: &mut Report,
+) -> anyhow::Result<()> {
     let mut cluster = BenchCluster::start(dir).await?;
     if suites.contains(Suite::FollowerTokens) {
         follower_tokens::run(&cluster, report).await?;

@@ -4,13 +4,13 @@
 use std::cell::Cell;
 use std::time::{Duration, Instant};
 
-use crate::sign_in_burst::{CLIENTS, THINK_TIME, UntilWorkload};
-use crate::durable_writes::revocation_workload;
-use crate::introspection::issue_client_token;
 use crate::bottleneck::{CpuMeter, WaitCause};
+use crate::durable_writes::revocation_workload;
+use crate::harness::{BenchCluster, request_with_token};
+use crate::introspection::issue_client_token;
 use crate::load;
 use crate::report::{Report, ResultRow, format_duration};
-use crate::harness::{BenchCluster, request_with_token};
+use crate::sign_in_burst::{CLIENTS, THINK_TIME, UntilWorkload};
 
 /// The number of concurrent revocations, too few to saturate the CPUs, and their total.
 const WRITERS: usize = 16;
@@ -24,7 +24,8 @@ pub(crate) async fn run(cluster: &BenchCluster, delay: Duration, report: &mut Re
     let request = request_with_token("/introspect", &issue_client_token(cluster).await?);
     let (writer, reader) = (cluster.target(follower)?, cluster.target(follower)?.with_think_time(THINK_TIME));
     let start = Instant::now();
-    let baseline = load::run(&reader, CLIENTS, &UntilWorkload::new(&request, &|| start.elapsed() > BASELINE_DURATION)).await?;
+    let baseline =
+        load::run(&reader, CLIENTS, &UntilWorkload::new(&request, &|| start.elapsed() > BASELINE_DURATION)).await?;
 
     let writes = revocation_workload(cluster, WRITES).await?;
     let (finished, meter) = (Cell::new(false), CpuMeter::start());
@@ -42,9 +43,16 @@ pub(crate) async fn run(cluster: &BenchCluster, delay: Duration, report: &mut Re
         "introspection, {CLIENTS} clients with pauses, while {WRITERS} revocations are in flight, the same follower, flush + {}: p99",
         format_duration(delay)
     );
-    let row = ResultRow::new(name, loaded.p99.as_secs_f64() * 1e3, "ms").with_percentiles(&loaded).with_bottleneck(usage.bottleneck(WaitCause::RoundTrips));
+    let row = ResultRow::new(name, loaded.p99.as_secs_f64() * 1e3, "ms")
+        .with_percentiles(&loaded)
+        .with_bottleneck(usage.bottleneck(WaitCause::RoundTrips));
     report.add(
-        row.with_comparison(&format!("without them p50 {} p99 {}", format_duration(baseline.p50), format_duration(baseline.p99))).with_note(format!(
+        row.with_comparison(&format!(
+            "without them p50 {} p99 {}",
+            format_duration(baseline.p50),
+            format_duration(baseline.p99)
+        ))
+        .with_note(format!(
             "{:.0} concurrent revocations per second, p50 {}",
             written.per_second,
             format_duration(written.p50)

@@ -8,13 +8,13 @@ use bytes::Bytes;
 use http::{Response, StatusCode};
 use serde_json::Value;
 
+use crate::bottleneck::WaitCause;
 use crate::disk::FlushLatency;
 use crate::families::RefreshFamilies;
-use crate::bottleneck::WaitCause;
+use crate::harness::{BenchCluster, RefreshMode};
 use crate::load::{RequestSpec, Workload};
 use crate::measure::{self, ClusterRuns, RUN_DURATIONS};
 use crate::report::{Report, ResultRow, format_duration};
-use crate::harness::{BenchCluster, RefreshMode};
 
 /// The step from one family of a connection to the next, so that a run is spread over all families however many there
 /// are. It is prime, so that every family is used once before any is used twice.
@@ -62,7 +62,9 @@ impl Workload for RefreshWorkload<'_> {
     fn accept(&self, worker: usize, response: &Response<Bytes>) -> bool {
         let Some(family) = self.current_family(worker) else { return false };
         let (mut tokens, mut positions) = (self.families.tokens.borrow_mut(), self.positions.borrow_mut());
-        let (Some(current), Some(returned)) = (tokens.get_mut(family), parse_refresh_token(response.body())) else { return false };
+        let (Some(current), Some(returned)) = (tokens.get_mut(family), parse_refresh_token(response.body())) else {
+            return false;
+        };
         let is_unchanged = *current == returned;
         *current = returned;
         if let Some(positions) = positions.get_mut(worker) {
@@ -72,7 +74,12 @@ impl Workload for RefreshWorkload<'_> {
     }
 }
 
-async fn measure(cluster: &BenchCluster, families: &RefreshFamilies, in_flight: usize, mode: RefreshMode) -> anyhow::Result<ClusterRuns> {
+async fn measure(
+    cluster: &BenchCluster,
+    families: &RefreshFamilies,
+    in_flight: usize,
+    mode: RefreshMode,
+) -> anyhow::Result<ClusterRuns> {
     let target = cluster.target_for(&families.application.client, cluster.followers()?)?;
     let workload = |duration| RefreshWorkload::new(families, in_flight, duration, mode);
     measure::run_series(cluster, &target, in_flight, workload, RUN_DURATIONS).await
@@ -103,7 +110,9 @@ pub(crate) async fn measure_rotation(
     let row = ResultRow::from_durable_runs(format!("{name}, {} families", families.count()), &runs, flush, delay)?;
     report.add(match baseline {
         None => row,
-        Some((count, baseline_rate)) => row.with_peer_rate(&format!("with {count} families"), baseline_rate, rate / baseline_rate),
+        Some((count, baseline_rate)) => {
+            row.with_peer_rate(&format!("with {count} families"), baseline_rate, rate / baseline_rate)
+        }
     });
     Ok(rate)
 }

@@ -7,18 +7,18 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::bail;
-use woad_tests::{Cluster as Processes, NodeSpec, program};
+use woad_tests::{Cluster as Processes, NodeSpec, find_program};
 
 use crate::durable_writes::{self, PUT_BYTES};
-use crate::etcd::{KvWorkload, KvCluster, KEYS};
+use crate::etcd::{KEYS, KvCluster, KvWorkload};
+use crate::harness::{BenchCluster, ProcessWrapper, plain_site};
 use crate::load::RunSeries;
 use crate::measure::{READERS, RUNS};
-use crate::suites::{Suite, SuiteSelection};
 use crate::quick::{LOAD_CPU, SERVER_CPU};
 use crate::report::{Report, ResultRow, print_progress};
-use crate::tokens::{TokenIssuer, TokenPeers, TOKEN_RUNS};
-use crate::harness::{BenchCluster, ProcessWrapper, plain_site};
-use crate::{runner, machine, store};
+use crate::suites::{Suite, SuiteSelection};
+use crate::tokens::{TOKEN_RUNS, TokenIssuer, TokenPeers};
+use crate::{machine, runner, store};
 
 /// The suites that can be compared.
 pub(crate) const DEFAULT_SUITES: &str = "tokens,store,durable,scim";
@@ -67,7 +67,8 @@ async fn compare_tokens(release: EarlierRelease<'_>, dir: &Path, report: &mut Re
     let cpu = machine::can_pin().then_some(SERVER_CPU);
     let start = async |program| {
         let wrapper = ProcessWrapper { cpu, ..ProcessWrapper::default() }.args();
-        let mut cluster = Processes::start_from_specs(vec![NodeSpec { program, wrapper, ..plain_site()? }], 1, dir).await?;
+        let mut cluster =
+            Processes::start_from_specs(vec![NodeSpec { program, wrapper, ..plain_site()? }], 1, dir).await?;
         cluster.hide_info_logs();
         anyhow::Ok(cluster)
     };
@@ -102,8 +103,11 @@ async fn compare_store(release: EarlierRelease<'_>, dir: &Path, report: &mut Rep
     let puts = store::PLANS.map(|(in_flight, count)| {
         (store::write_row_name(in_flight), in_flight, KvWorkload::Puts { count, bytes: store::VALUE_BYTES })
     });
-    for (name, in_flight, workload) in puts.into_iter().chain([(store::read_row_name(), READERS, KvWorkload::Gets(READ_DURATION))]) {
-        let (mut current, mut before, mut etcd_runs) = (RunSeries::default(), RunSeries::default(), RunSeries::default());
+    for (name, in_flight, workload) in
+        puts.into_iter().chain([(store::read_row_name(), READERS, KvWorkload::Gets(READ_DURATION))])
+    {
+        let (mut current, mut before, mut etcd_runs) =
+            (RunSeries::default(), RunSeries::default(), RunSeries::default());
         for _ in 0..RUNS {
             current.add(ours.run(workload, in_flight).await?);
             before.add(theirs.run(workload, in_flight).await?);
@@ -125,7 +129,8 @@ async fn compare_revocations(release: EarlierRelease<'_>, dir: &Path, report: &m
     let theirs = BenchCluster::start_with_binary(Some(&release.bin_dir.join("woad")), dir).await?;
     let mut etcd = KvCluster::start_etcd(&dir.join("beside"), ProcessWrapper::default(), None).await?;
     for plan in durable_writes::PLANS {
-        let (mut current, mut before, mut etcd_runs) = (RunSeries::default(), RunSeries::default(), RunSeries::default());
+        let (mut current, mut before, mut etcd_runs) =
+            (RunSeries::default(), RunSeries::default(), RunSeries::default());
         for _ in 0..RUNS {
             current.add(durable_writes::measure(&ours, plan).await?.rate);
             before.add(durable_writes::measure(&theirs, plan).await?.rate);

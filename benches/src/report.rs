@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::disk::FlushLatency;
 use crate::bottleneck::WaitCause;
-use crate::load::{RunStats, RunSeries};
+use crate::disk::FlushLatency;
+use crate::load::{RunSeries, RunStats};
 use crate::machine::MachineLoad;
 use crate::measure::ClusterRuns;
 use crate::plot::{self, ChartPanel};
@@ -96,9 +96,15 @@ impl ResultRow {
     }
 
     /// Creates a row from cluster runs, including the bottleneck and each process's CPU usage.
-    pub(crate) fn from_runs(name: impl Into<String>, runs: &ClusterRuns, wait_cause: WaitCause) -> anyhow::Result<Self> {
+    pub(crate) fn from_runs(
+        name: impl Into<String>,
+        runs: &ClusterRuns,
+        wait_cause: WaitCause,
+    ) -> anyhow::Result<Self> {
         let run = runs.median()?;
-        Ok(Self::from_series(name, &runs.rates())?.with_bottleneck(run.usage.bottleneck(wait_cause)).with_note(run.shares.to_string()))
+        Ok(Self::from_series(name, &runs.rates())?
+            .with_bottleneck(run.usage.bottleneck(wait_cause))
+            .with_note(run.shares.to_string()))
     }
 
     /// Creates a row for requests that write, and shows the cost of a flush, plus `delay` if there is one.
@@ -137,7 +143,12 @@ impl ResultRow {
 
     /// Adds an earlier release's rate, from runs that alternated with ours, and flags a regression if ours is slower by
     /// more than the variation between runs.
-    pub(crate) fn with_earlier_release(self, release: &str, theirs: &RunSeries, ours: &RunSeries) -> anyhow::Result<Self> {
+    pub(crate) fn with_earlier_release(
+        self,
+        release: &str,
+        theirs: &RunSeries,
+        ours: &RunSeries,
+    ) -> anyhow::Result<Self> {
         let (lowest, highest) = ours.ratio_confidence_interval(theirs)?;
         let verdict = match (lowest, highest) {
             (_, highest) if highest < 1.0 => "SLOWER",
@@ -156,7 +167,12 @@ impl ResultRow {
     }
 
     /// Adds the median latency of a series that alternated with ours, and the ratio of ours to it.
-    pub(crate) fn with_peer_latency(mut self, label: &str, theirs: &RunSeries, ours: &RunSeries) -> anyhow::Result<Self> {
+    pub(crate) fn with_peer_latency(
+        mut self,
+        label: &str,
+        theirs: &RunSeries,
+        ours: &RunSeries,
+    ) -> anyhow::Result<Self> {
         let (p50, ratio) = (theirs.median()?.p50, ours.median_latency_ratio(theirs)?);
         self.peers.push(json!({"peer": label, "p50_us": p50.as_micros(), "times": ratio}));
         Ok(self.with_comparison(&format!("{label} p50 {}: here {ratio:.2} times that", format_duration(p50))))
@@ -222,9 +238,11 @@ impl Report {
 
     pub(crate) fn print(&self, heading: &str, machine_load: &MachineLoad) -> io::Result<()> {
         let spread = |row: &ResultRow| row.spread.map(|(from, to)| format!("{from:.0}–{to:.0}")).unwrap_or_default();
-        let width =
-            |column: fn(&ResultRow) -> &str| self.rows.iter().map(|row| column(row).chars().count()).max().unwrap_or_default();
-        let (name, figure, limit) = (width(|row| &row.name), width(|row| &row.formatted_value), width(|row| &row.bottleneck).max(5));
+        let width = |column: fn(&ResultRow) -> &str| {
+            self.rows.iter().map(|row| column(row).chars().count()).max().unwrap_or_default()
+        };
+        let (name, figure, limit) =
+            (width(|row| &row.name), width(|row| &row.formatted_value), width(|row| &row.bottleneck).max(5));
         let mut out = io::stdout().lock();
         writeln!(out, "\n{heading}\n")?;
         writeln!(
@@ -233,16 +251,29 @@ impl Report {
             "what", "median", "spread", "p50", "p99", "limit"
         )?;
         for row in &self.rows {
-            let ResultRow { name: label, formatted_value: median, p50, p99, bottleneck: bottleneck_text, comparison: beside, .. } = row;
+            let ResultRow {
+                name: label,
+                formatted_value: median,
+                p50,
+                p99,
+                bottleneck: bottleneck_text,
+                comparison: beside,
+                ..
+            } = row;
             let range = spread(row);
-            let line =
-                format!("{label:name$}  {median:>figure$}  {range:>13}  {p50:>8}  {p99:>8}  {bottleneck_text:limit$}  {beside}");
+            let line = format!(
+                "{label:name$}  {median:>figure$}  {range:>13}  {p50:>8}  {p99:>8}  {bottleneck_text:limit$}  {beside}"
+            );
             writeln!(out, "{}", line.trim_end())?;
             for note in &row.notes {
                 writeln!(out, "    {note}")?;
             }
         }
-        let verdict = if machine_load.valid { "no other work disturbed the run" } else { "INVALID: the machine was busy with other work" };
+        let verdict = if machine_load.valid {
+            "no other work disturbed the run"
+        } else {
+            "INVALID: the machine was busy with other work"
+        };
         let MachineLoad { load_before, load_after, foreign_share, .. } = machine_load;
         let share = foreign_share * 100.0;
         writeln!(

@@ -9,7 +9,9 @@ use crate::measure::RUNS;
 use crate::report::{Report, format_duration, print_progress};
 
 /// Runs a benchmark and prints its table.
-pub(crate) fn run(benchmark: impl AsyncFnOnce(&Path, FlushLatency, &mut Report) -> anyhow::Result<()>) -> anyhow::Result<()> {
+pub(crate) fn run(
+    benchmark: impl AsyncFnOnce(&Path, FlushLatency, &mut Report) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
         let (monitor, started) = (MachineMonitor::start(), Instant::now());

@@ -8,10 +8,10 @@ use serde_json::{Value, json};
 use woad_tests::saml::{self, SamlKey};
 use woad_tests::{DocumentServer, eventually};
 
-use crate::load::{RequestSpec, RunSeries, RepeatWorkload};
-use crate::report::{Report, ResultRow};
 use crate::harness::BenchCluster;
-use crate::{runner, load};
+use crate::load::{RepeatWorkload, RequestSpec, RunSeries};
+use crate::report::{Report, ResultRow};
+use crate::{load, runner};
 
 const SIZES: [usize; 2] = [100, 10_000];
 /// Each search string, and how many IdPs it matches.
@@ -21,8 +21,14 @@ const RUNS: usize = 9;
 const RUN_DURATION: Duration = Duration::from_millis(300);
 
 /// Adds a federation of `count` IdPs as the identity source `of-COUNT`, and waits until they are loaded.
-async fn add_federation(cluster: &BenchCluster, server: &DocumentServer, key: &SamlKey, count: usize) -> anyhow::Result<()> {
-    let document = saml::federation_metadata(key, (0..count).map(|number| saml::entity_descriptor(number, &[key], &[])), 86_400)?;
+async fn add_federation(
+    cluster: &BenchCluster,
+    server: &DocumentServer,
+    key: &SamlKey,
+    count: usize,
+) -> anyhow::Result<()> {
+    let document =
+        saml::federation_metadata(key, (0..count).map(|number| saml::entity_descriptor(number, &[key], &[])), 86_400)?;
     let settings = json!({
         "metadata_urls": server.put(&format!("/{count}"), document), "metadata_certificates": key.certificate,
         "certificate": cluster.processes.ca.pem(),
@@ -33,7 +39,12 @@ async fn add_federation(cluster: &BenchCluster, server: &DocumentServer, key: &S
         .await?
         .expect_status(201)?;
     let loaded = async || {
-        admin.get_json(&format!("{sources_path}/of-{count}")).await.ok()?.pointer("/sync/last/read").and_then(Value::as_u64)
+        admin
+            .get_json(&format!("{sources_path}/of-{count}"))
+            .await
+            .ok()?
+            .pointer("/sync/last/read")
+            .and_then(Value::as_u64)
     };
     let (read, _) = eventually("the federation is loaded", Duration::from_secs(300), loaded).await?;
     ensure!(read == count as u64, "loaded {read} of {count} identity providers");
@@ -57,7 +68,9 @@ pub(crate) fn run() -> anyhow::Result<()> {
                     let requests = [RequestSpec::get(format!("/login/with/of-{count}/institutes?search={search}"))];
                     // The first search on a node builds its index.
                     target.send_once(&requests[0]).await?;
-                    rates.add(load::run(&target, 1, &RepeatWorkload::new(&requests, RUN_DURATION, "name=\"search\"")).await?);
+                    rates.add(
+                        load::run(&target, 1, &RepeatWorkload::new(&requests, RUN_DURATION, "name=\"search\"")).await?,
+                    );
                 }
             }
             let [few, many] = &series;

@@ -9,12 +9,12 @@ use http::header::{AUTHORIZATION, CONTENT_TYPE};
 use serde_json::{Value, json};
 use woad_tests::Node;
 
-use crate::disk::FlushLatency;
 use crate::bottleneck::WaitCause;
-use crate::load::{self, RequestSpec, LoadTarget, MintWorkload, OnceWorkload, RepeatWorkload};
-use crate::measure::{self, READERS, RUNS, ClusterRuns, RUN_DURATIONS};
-use crate::report::{Report, ResultRow};
+use crate::disk::FlushLatency;
 use crate::harness::{BenchCluster, url_encode};
+use crate::load::{self, LoadTarget, MintWorkload, OnceWorkload, RepeatWorkload, RequestSpec};
+use crate::measure::{self, ClusterRuns, READERS, RUN_DURATIONS, RUNS};
+use crate::report::{Report, ResultRow};
 
 pub(crate) const USERS_PATH: &str = "/scim/v2/Users";
 /// The number of clients that request pages with a total count.
@@ -49,7 +49,11 @@ impl Provisioner {
     }
 
     /// Returns a target that sends requests to these nodes as this client.
-    pub(crate) fn target<'a>(&self, nodes: impl IntoIterator<Item = &'a Node>, cluster: &BenchCluster) -> anyhow::Result<LoadTarget> {
+    pub(crate) fn target<'a>(
+        &self,
+        nodes: impl IntoIterator<Item = &'a Node>,
+        cluster: &BenchCluster,
+    ) -> anyhow::Result<LoadTarget> {
         let target = cluster.target_for(&cluster.client, nodes)?.with_header(AUTHORIZATION, &self.authorization)?;
         target.with_header(CONTENT_TYPE, "application/scim+json")
     }
@@ -63,7 +67,10 @@ impl Provisioner {
     /// measurement.
     pub(crate) fn create_workload(&self, count: usize) -> OnceWorkload {
         let first = self.created.replace(self.created.get() + count);
-        OnceWorkload::new((first..first + count).map(|number| RequestSpec::post(USERS_PATH, user_body(number))).collect(), StatusCode::CREATED)
+        OnceWorkload::new(
+            (first..first + count).map(|number| RequestSpec::post(USERS_PATH, user_body(number))).collect(),
+            StatusCode::CREATED,
+        )
     }
 }
 
@@ -105,7 +112,12 @@ pub(crate) async fn measure_creates(
     for _ in 0..RUNS {
         runs.add(measure::run_once(cluster, &target, in_flight, &provisioner.create_workload(count)).await?);
     }
-    report.add(ResultRow::from_durable_runs(format!("SCIM: user made, {in_flight} in flight, follower of three"), &runs, flush, None)?);
+    report.add(ResultRow::from_durable_runs(
+        format!("SCIM: user made, {in_flight} in flight, follower of three"),
+        &runs,
+        flush,
+        None,
+    )?);
     Ok(())
 }
 
@@ -124,11 +136,17 @@ pub(crate) async fn requests_by_id(target: &LoadTarget, lookups: &[RequestSpec])
 /// Builds lookups by name for a sample of this many users.
 pub(crate) fn lookup_requests(users: usize) -> Vec<RequestSpec> {
     let names = (0..LOOKUP_NAMES).map(|index| user_name(index * users / LOOKUP_NAMES));
-    names.map(|name| RequestSpec::get(format!("{USERS_PATH}?filter={}", url_encode(&format!("userName eq \"{name}\""))))).collect()
+    names
+        .map(|name| RequestSpec::get(format!("{USERS_PATH}?filter={}", url_encode(&format!("userName eq \"{name}\"")))))
+        .collect()
 }
 
 /// Adds rows for gets by ID, lookups by name, and pages.
-pub(crate) async fn measure_reads(cluster: &BenchCluster, provisioner: &Provisioner, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn measure_reads(
+    cluster: &BenchCluster,
+    provisioner: &Provisioner,
+    report: &mut Report,
+) -> anyhow::Result<()> {
     let users = provisioner.created();
     let lookups = lookup_requests(users);
     let [follower, _] = cluster.followers()?;

@@ -13,10 +13,10 @@ use http::{Response, StatusCode};
 use woad_tests::{Node, TestUser};
 
 use crate::bottleneck::WaitCause;
+use crate::harness::{BenchCluster, encode_form, fill_login_form, open_browser};
 use crate::load::{RequestSpec, Workload, median};
 use crate::measure;
 use crate::report::{Report, ResultRow, format_duration};
-use crate::harness::{BenchCluster, open_browser, encode_form, fill_login_form};
 
 /// The node's argon2id parameters: 19 MiB, two passes, one lane.
 const MEMORY_KIB: u32 = 19 * 1024;

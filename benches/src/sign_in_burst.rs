@@ -12,12 +12,12 @@ use http::StatusCode;
 use http::header::{COOKIE, RETRY_AFTER};
 use woad_tests::TestUser;
 
-use crate::introspection::issue_client_token;
 use crate::bottleneck::{CpuMeter, WaitCause};
-use crate::load::{self, RequestSpec, LoadTarget, Workload};
+use crate::harness::{BenchCluster, request_with_token};
+use crate::introspection::issue_client_token;
+use crate::load::{self, LoadTarget, RequestSpec, Workload};
 use crate::report::{Report, ResultRow, format_duration};
 use crate::sign_in::fill_login_forms;
-use crate::harness::{BenchCluster, request_with_token};
 
 /// The number of users who sign in at once.
 const BURST_SIZE: usize = 200;
@@ -50,7 +50,12 @@ impl Workload for UntilWorkload<'_> {
 }
 
 /// Signs one user in. While the node reports that it is overloaded, retries after the delay that it specifies.
-async fn sign_in_with_retry(target: &LoadTarget, number: usize, request: &RequestSpec, rejected: &Cell<usize>) -> anyhow::Result<()> {
+async fn sign_in_with_retry(
+    target: &LoadTarget,
+    number: usize,
+    request: &RequestSpec,
+    rejected: &Cell<usize>,
+) -> anyhow::Result<()> {
     loop {
         let response = target.send(number, request).await?;
         if response.status() == StatusCode::SEE_OTHER {
@@ -66,11 +71,20 @@ async fn sign_in_with_retry(target: &LoadTarget, number: usize, request: &Reques
 
 /// Signs all users in, and returns the elapsed time and the number of rejected attempts. Runs on its own thread,
 /// because these browsers would not share a machine with the introspection clients.
-fn spawn_burst(burst_target: LoadTarget, logins: Vec<RequestSpec>) -> thread::JoinHandle<anyhow::Result<(Duration, usize)>> {
+fn spawn_burst(
+    burst_target: LoadTarget,
+    logins: Vec<RequestSpec>,
+) -> thread::JoinHandle<anyhow::Result<(Duration, usize)>> {
     thread::spawn(move || {
         tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
             let (rejected, start) = (Cell::new(0), Instant::now());
-            try_join_all(logins.iter().enumerate().map(|(number, request)| sign_in_with_retry(&burst_target, number, request, &rejected))).await?;
+            try_join_all(
+                logins
+                    .iter()
+                    .enumerate()
+                    .map(|(number, request)| sign_in_with_retry(&burst_target, number, request, &rejected)),
+            )
+            .await?;
             Ok((start.elapsed(), rejected.get()))
         })
     })
@@ -88,18 +102,29 @@ pub(crate) async fn run(cluster: &BenchCluster, users: &[TestUser], report: &mut
 
     let (cookies, forms) = fill_login_forms(cluster, follower, users).await?;
     let burst_target = cluster.target(follower)?.with_header(COOKIE, &cookies)?.with_distinct_sources();
-    let logins: Vec<RequestSpec> = forms.into_iter().cycle().take(BURST_SIZE).map(|form| RequestSpec::post("/login", form)).collect();
+    let logins: Vec<RequestSpec> =
+        forms.into_iter().cycle().take(BURST_SIZE).map(|form| RequestSpec::post("/login", form)).collect();
     let meter = CpuMeter::start();
     let signing_in = spawn_burst(burst_target, logins);
-    let loaded = load::run(&reader, CLIENTS, &UntilWorkload { request: &request, is_finished: &|| signing_in.is_finished() }).await?;
+    let loaded =
+        load::run(&reader, CLIENTS, &UntilWorkload { request: &request, is_finished: &|| signing_in.is_finished() })
+            .await?;
     let usage = meter.stop();
     let (elapsed, rejected) = signing_in.join().map_err(|_| anyhow!("the sign-in thread panicked"))??;
 
-    let name =
-        format!("introspection, {CLIENTS} clients with pauses, while {BURST_SIZE} people sign in, the same follower: p99");
-    let row = ResultRow::new(name, loaded.p99.as_secs_f64() * 1e3, "ms").with_percentiles(&loaded).with_bottleneck(usage.bottleneck(WaitCause::PasswordPool));
+    let name = format!(
+        "introspection, {CLIENTS} clients with pauses, while {BURST_SIZE} people sign in, the same follower: p99"
+    );
+    let row = ResultRow::new(name, loaded.p99.as_secs_f64() * 1e3, "ms")
+        .with_percentiles(&loaded)
+        .with_bottleneck(usage.bottleneck(WaitCause::PasswordPool));
     report.add(
-        row.with_comparison(&format!("without them p50 {} p99 {}", format_duration(baseline.p50), format_duration(baseline.p99))).with_note(format!(
+        row.with_comparison(&format!(
+            "without them p50 {} p99 {}",
+            format_duration(baseline.p50),
+            format_duration(baseline.p99)
+        ))
+        .with_note(format!(
             "{:.0} /s during the sign-ins, {:.0} /s without ({}); all users signed in within {:.1} s, with {} retries",
             loaded.per_second,
             baseline.per_second,

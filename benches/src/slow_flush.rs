@@ -5,15 +5,15 @@ use std::time::Duration;
 
 use woad_tests::NodeSpec;
 
-use crate::reads_during_writes;
 use crate::disk::FlushLatency;
 use crate::durable_writes::{self, DurablePlan};
 use crate::etcd::KvCluster;
 use crate::families::RefreshFamilies;
+use crate::harness::{BenchCluster, ProcessWrapper, flush_delay};
+use crate::reads_during_writes;
 use crate::refresh;
 use crate::report::{Report, print_progress};
 use crate::store;
-use crate::harness::{BenchCluster, ProcessWrapper, flush_delay};
 
 /// The time that a disk without a write cache may take for a flush.
 const DELAY: Duration = Duration::from_millis(10);
@@ -34,11 +34,14 @@ pub(crate) async fn run(
     flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let (strace, wrapper) = (flush_delay::is_supported(), ProcessWrapper { flush_delay: Some(DELAY), ..ProcessWrapper::default() });
+    let (strace, wrapper) =
+        (flush_delay::is_supported(), ProcessWrapper { flush_delay: Some(DELAY), ..ProcessWrapper::default() });
     let mut etcd = if strace {
         KvCluster::start_etcd(&dir.join("slow"), wrapper, None).await?
     } else {
-        print_progress("strace does not work here: Woad is slowed down by node.debug_fsync_delay instead, and etcd is skipped");
+        print_progress(
+            "strace does not work here: Woad is slowed down by node.debug_fsync_delay instead, and etcd is skipped",
+        );
         None
     };
     if strace {

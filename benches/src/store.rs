@@ -4,15 +4,15 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use woad_tests::program;
+use woad_tests::find_program;
 
-use crate::disk::FlushLatency;
-use crate::etcd::{KvWorkload, KvCluster, KEYS};
 use crate::bottleneck::{CpuMeter, WaitCause};
+use crate::disk::FlushLatency;
+use crate::etcd::{KEYS, KvCluster, KvWorkload};
+use crate::harness::ProcessWrapper;
 use crate::load::RunSeries;
 use crate::measure::{READERS, RUNS};
 use crate::report::{Report, ResultRow, format_duration};
-use crate::harness::ProcessWrapper;
 
 /// The number of concurrent puts, and the total per run.
 pub(crate) const PLANS: [(usize, usize); 3] = [(1, 600), (64, 11_000), (256, 22_000)];
@@ -42,7 +42,13 @@ struct KvSeries {
 }
 
 impl KvSeries {
-    async fn add_run(&mut self, cluster: &KvCluster, workload: KvWorkload, in_flight: usize, wait_cause: WaitCause) -> anyhow::Result<()> {
+    async fn add_run(
+        &mut self,
+        cluster: &KvCluster,
+        workload: KvWorkload,
+        in_flight: usize,
+        wait_cause: WaitCause,
+    ) -> anyhow::Result<()> {
         let meter = CpuMeter::start();
         self.rates.add(cluster.run(workload, in_flight).await?);
         self.bottleneck = meter.stop().bottleneck(wait_cause);
@@ -67,7 +73,8 @@ async fn measure_writes(
     report: &mut Report,
 ) -> anyhow::Result<()> {
     for (in_flight, count) in plans {
-        let (workload, wait_cause) = (KvWorkload::Puts { count: *count, bytes: VALUE_BYTES }, WaitCause::for_writes(*in_flight));
+        let (workload, wait_cause) =
+            (KvWorkload::Puts { count: *count, bytes: VALUE_BYTES }, WaitCause::for_writes(*in_flight));
         let (mut our_runs, mut theirs) = (KvSeries::default(), KvSeries::default());
         for _ in 0..RUNS {
             our_runs.add_run(ours, workload, *in_flight, wait_cause).await?;
@@ -99,7 +106,8 @@ async fn measure_reads(ours: &KvCluster, etcd: Option<&KvCluster>, report: &mut 
             theirs.add_run(etcd, workload, READERS, wait_cause).await?;
         }
     }
-    let mut row = linearizable.build_row(read_row_name())?.with_peer("own local reads", &local.rates, &linearizable.rates)?;
+    let mut row =
+        linearizable.build_row(read_row_name())?.with_peer("own local reads", &local.rates, &linearizable.rates)?;
     if etcd.is_some() {
         row = linearizable.with_peer(row, "etcd, linearizable gets at a follower", &theirs)?;
     }
@@ -142,7 +150,17 @@ pub(crate) async fn run_with_builtin_delay(
     flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let mut ours = KvCluster::start_store(&current_binary()?, &dir.join("sleeping-store"), ProcessWrapper::default(), Some(delay)).await?;
-    measure_writes(&ours, None, &SLOW_PLANS, flush, &format!(", sleeps {} after a flush", format_duration(delay)), report).await?;
+    let mut ours =
+        KvCluster::start_store(&current_binary()?, &dir.join("sleeping-store"), ProcessWrapper::default(), Some(delay))
+            .await?;
+    measure_writes(
+        &ours,
+        None,
+        &SLOW_PLANS,
+        flush,
+        &format!(", sleeps {} after a flush", format_duration(delay)),
+        report,
+    )
+    .await?;
     ours.stop().await
 }

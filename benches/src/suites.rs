@@ -96,8 +96,11 @@ impl SuiteSelection {
     /// When a name is unknown.
     pub(crate) fn parse(text: &str) -> anyhow::Result<Self> {
         let find = |name: &str| Suite::ALL.into_iter().find(|suite| suite.name() == name);
-        let suite =
-            |name| find(name).with_context(|| format!("unknown suite {name:?}: expected one of {}", Suite::ALL.map(Suite::name).join(", ")));
+        let suite = |name| {
+            find(name).with_context(|| {
+                format!("unknown suite {name:?}: expected one of {}", Suite::ALL.map(Suite::name).join(", "))
+            })
+        };
         text.split(',').map(suite).collect::<anyhow::Result<_>>().map(Self)
     }
 
@@ -127,7 +130,11 @@ mod tests {
     #[test]
     fn suites_are_parsed_from_a_comma_separated_list() {
         let suites = SuiteSelection::parse("store,tokens").unwrap();
-        assert!(suites.contains(Suite::Store) && suites.contains_any(&[Suite::Scim, Suite::Tokens]) && !suites.needs_three_nodes());
+        assert!(
+            suites.contains(Suite::Store)
+                && suites.contains_any(&[Suite::Scim, Suite::Tokens])
+                && !suites.needs_three_nodes()
+        );
         assert!(SuiteSelection::parse("sign-in").unwrap().needs_users());
         for wrong in ["", "store,", "Store", "store tokens"] {
             assert!(SuiteSelection::parse(wrong).is_err(), "{wrong:?}");

@@ -8,13 +8,13 @@ use tokio::process::Child;
 use woad_tests::{Client, Node, Realm, free_address};
 
 use crate::bottleneck;
-use crate::load::{self, LoadTarget, RunSeries, RepeatWorkload};
+use crate::harness::{ProcessWrapper, create_realm, register_machine_client, token_request};
+use crate::load::{self, LoadTarget, RepeatWorkload, RunSeries};
 use crate::measure::{READERS, RUNS};
 use crate::oidc_provider::OidcProvider;
 use crate::peers;
 use crate::pinned::{self, PinnedRun};
 use crate::report::{Report, ResultRow};
-use crate::harness::{ProcessWrapper, token_request, register_machine_client, create_realm};
 
 /// The number of alternating runs per server. These ratios have the widest spread of all: with nine runs, two tables
 /// differed by a fifth.
@@ -82,14 +82,20 @@ impl TokenPeers {
         cpu: Option<usize>,
     ) -> anyhow::Result<Self> {
         let address = free_address()?;
-        let mut command = peers::build_command(&std::env::current_exe()?, ProcessWrapper { cpu, ..ProcessWrapper::default() });
+        let mut command =
+            peers::build_command(&std::env::current_exe()?, ProcessWrapper { cpu, ..ProcessWrapper::default() });
         command.args(["signer", alg, &address.port().to_string()]);
         let signer = peers::start(&mut command, &dir.join("signer.log"))?;
         peers::wait_until_listening(address).await?;
         let signer_target = LoadTarget::for_client(vec![address], issuer.realm.host(), &issuer.client)?;
         let provider = OidcProvider::start(dir, alg, cpu).await?;
         if let Some(provider) = &provider {
-            load::run(&provider.target, READERS, &RepeatWorkload::new(&[token_request()], PEER_WARM_UP, "access_token")).await?;
+            load::run(
+                &provider.target,
+                READERS,
+                &RepeatWorkload::new(&[token_request()], PEER_WARM_UP, "access_token"),
+            )
+            .await?;
         }
         Ok(Self { signer, signer_target, provider, signer_runs: Vec::new(), provider_runs: Vec::new() })
     }

@@ -3,14 +3,19 @@
 use http::header::AUTHORIZATION;
 
 use crate::bottleneck::WaitCause;
-use crate::load::{RequestSpec, RepeatWorkload};
+use crate::harness::BenchCluster;
+use crate::load::{RepeatWorkload, RequestSpec};
 use crate::measure::{self, READERS, RUN_DURATIONS};
 use crate::report::{Report, ResultRow};
-use crate::harness::BenchCluster;
 
 /// Runs the benchmark with a user's access token and adds its row. Each response relies on a `ReadIndexClient` that a quorum
 /// confirmed.
-pub(crate) async fn run(cluster: &BenchCluster, token: &str, token_kind: &str, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(
+    cluster: &BenchCluster,
+    token: &str,
+    token_kind: &str,
+    report: &mut Report,
+) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
     let target = cluster.target(follower)?.with_header(AUTHORIZATION, &format!("Bearer {token}"))?;
     let requests = [RequestSpec::get("/userinfo".to_owned())];

@@ -21,7 +21,8 @@ const fn required_features() -> [(&'static str, bool); 0] {
 /// When a feature is missing. Without this check, the first checksum would kill the process with an illegal
 /// instruction.
 pub fn check() -> anyhow::Result<()> {
-    let missing: Vec<&str> = required_features().into_iter().filter_map(|(name, is_supported)| (!is_supported).then_some(name)).collect();
+    let missing: Vec<&str> =
+        required_features().into_iter().filter_map(|(name, is_supported)| (!is_supported).then_some(name)).collect();
     anyhow::ensure!(
         missing.is_empty(),
         "this CPU does not support {}, which Woad requires and every x86-64 server made since 2011 has; in a \

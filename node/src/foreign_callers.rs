@@ -64,8 +64,7 @@ impl ForeignCallers {
         addresses.extend(self.remote.lock().iter());
         addresses.sort_unstable();
         addresses.dedup();
-        let finding = |from: &IpAddr| {
-            HealthFinding {
+        let finding = |from: &IpAddr| HealthFinding {
             code: "other-cluster",
             node: None,
             message: format!("a node of another cluster is connecting from {from} and being rejected"),
@@ -73,7 +72,6 @@ impl ForeignCallers {
                 tokens it issues are accepted here, because the signing keys are the same"
                 .to_owned(),
             seconds: None,
-        }
         };
         addresses.iter().map(finding).collect()
     }

@@ -113,7 +113,9 @@ mod tests {
 
     #[test]
     fn healthy_node_is_ready_only_while_running() {
-        for phase in [NodePhase::Uninitialised, NodePhase::Starting, NodePhase::Running, NodePhase::Draining, NodePhase::Stopped] {
+        for phase in
+            [NodePhase::Uninitialised, NodePhase::Starting, NodePhase::Running, NodePhase::Draining, NodePhase::Stopped]
+        {
             let observed = HealthAssessment::new(phase, Some(&healthy()));
             assert_eq!(observed.is_ready(), phase == NodePhase::Running, "{phase}");
             assert!(observed.live);

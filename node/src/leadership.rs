@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use raft_store_core::cluster::NodeHealth;
-use raft_store_core::{AbortError, Freshness, StoreRequest, Store, StoreError, View};
+use raft_store_core::{AbortError, Freshness, Store, StoreError, StoreRequest, View};
 
 use crate::store::ClusterMember;
 
@@ -72,7 +72,8 @@ mod tests {
 
     #[test]
     fn a_leader_without_a_recent_quorum_does_not_lead() {
-        let leads = |leader, quorum_age| leads_with_quorum(&NodeHealth { leader, quorum_age, ..NodeHealth::default() }, 1);
+        let leads =
+            |leader, quorum_age| leads_with_quorum(&NodeHealth { leader, quorum_age, ..NodeHealth::default() }, 1);
         assert!(leads(Some(1), Some(MAX_QUORUM_AGE)));
         assert!(!leads(Some(1), Some(MAX_QUORUM_AGE + Duration::from_millis(1))));
         assert!(!leads(Some(1), None));

@@ -1,13 +1,13 @@
 //! Logging to standard error, one event per line.
 
 mod audit;
+mod buffered_writer;
 mod dev_hints;
 mod dynamic_level;
-mod recent_failures;
-mod buffered_writer;
 pub mod json;
 mod level;
 mod openraft_filter;
+mod recent_failures;
 
 use std::io;
 
@@ -15,15 +15,15 @@ use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt as _;
 
 pub use self::audit::observer as audit_observer;
-use self::dev_hints::DevHintsLayer;
-pub use self::dynamic_level::{current_level, set_level};
-use self::recent_failures::FailedRequestsLayer;
-pub use self::recent_failures::{explain, failed_requests};
 use self::buffered_writer::BufferedWriter;
 pub use self::buffered_writer::FlushGuard;
+use self::dev_hints::DevHintsLayer;
+pub use self::dynamic_level::{current_level, set_level};
 pub use self::level::{LogLevelError, parse_filter};
 use self::openraft_filter::OpenraftFilter;
-use crate::config::{LogFormat, LogConfig};
+use self::recent_failures::FailedRequestsLayer;
+pub use self::recent_failures::{explain, failed_requests};
+use crate::config::{LogConfig, LogFormat};
 
 /// An error in initialising the logger.
 #[derive(Debug, thiserror::Error)]
@@ -61,7 +61,8 @@ fn install(config: &LogConfig, with_hints: bool) -> Result<FlushGuard, LogInitEr
     let builder = tracing_subscriber::fmt().with_env_filter(parse_filter(&config.level)?).with_writer(writer);
     let installed = match config.format {
         LogFormat::Json => {
-            let builder = builder.fmt_fields(json::JsonFields).event_format(json::JsonFormatter).with_filter_reloading();
+            let builder =
+                builder.fmt_fields(json::JsonFields).event_format(json::JsonFormatter).with_filter_reloading();
             let handle = builder.reload_handle();
             // Reloading fails only if the logger is gone, and then there is nothing to change.
             dynamic_level::install(&config.level, move |filter| drop(handle.reload(filter)));

@@ -12,7 +12,7 @@ use woad::cli::{Cli, Command};
 use woad::config::{self, Config, Severity};
 use woad::program::NodeBinary;
 use woad::runtime::{self, NodeControls};
-use woad::{dev, exit, data_dir, log, cpu, recover, reference, store};
+use woad::{cpu, data_dir, dev, exit, log, recover, reference, store};
 
 fn main() -> ExitCode {
     match run_command(&Cli::parse()) {

@@ -213,8 +213,11 @@ pub fn describe_families(registry: &Registry) -> BTreeMap<String, MetricDescript
         first.map_or_else(Vec::new, |metric| metric.get_label().iter().map(|pair| pair.name().to_owned()).collect())
     };
     let described = gathered.iter().map(|family| {
-        let description =
-            MetricDescription { kind: type_name(family.get_field_type()), help: family.help().to_owned(), labels: labels(family) };
+        let description = MetricDescription {
+            kind: type_name(family.get_field_type()),
+            help: family.help().to_owned(),
+            labels: labels(family),
+        };
         (family.name().to_owned(), description)
     });
     described.collect()

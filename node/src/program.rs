@@ -96,11 +96,20 @@ impl NodeBinary {
         let startup_identity = FileIdentity::from_path(&path).ok();
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let started_ms = u64::try_from(now.as_millis()).unwrap_or_default();
-        Self { path, config, startup_identity, started_ms, installed: Mutex::default(), stop, restart_requested: AtomicBool::new(false) }
+        Self {
+            path,
+            config,
+            startup_identity,
+            started_ms,
+            installed: Mutex::default(),
+            stop,
+            restart_requested: AtomicBool::new(false),
+        }
     }
 
     fn inspect_installed(&self) -> Result<InstalledBinary, String> {
-        let identity = FileIdentity::from_path(&self.path).map_err(|error| format!("{}: {error}", self.path.display()))?;
+        let identity =
+            FileIdentity::from_path(&self.path).map_err(|error| format!("{}: {error}", self.path.display()))?;
         let mut known = self.installed.lock();
         if let Some(known) = known.as_ref().filter(|known| known.identity == identity) {
             return Ok(known.clone());
@@ -117,7 +126,9 @@ impl NodeBinary {
     fn query_release(&self) -> Result<ReleaseInfo, String> {
         let version = self.run_installed(&["--version"])?.trim_start_matches("woad ").to_owned();
         let level = match self.run_installed(&["supported-level"]) {
-            Ok(printed) => printed.parse().map_err(|_| format!("{}: {printed} is not a cluster level", self.path.display()))?,
+            Ok(printed) => {
+                printed.parse().map_err(|_| format!("{}: {printed} is not a cluster level", self.path.display()))?
+            }
             // Releases 0.1 and 0.2 lack this command. Release 0.2, which has backups, supports level 2.
             Err(_) if self.run_installed(&["restore", "--help"]).is_ok() => 2,
             Err(_) => 1,
@@ -237,7 +248,7 @@ mod tests {
             let (program, _folder) = replaced_by(&responses);
             let error = |level| json(&program.status_json(NodeSnapshot { ready: true, level }))["fault"].to_string();
             let (error, none) = (error(known + 1), error(known));
-            assert!(error.contains(&format!("understands cluster level {known} at most")) && none == "null", "{error}");
+            assert!(error.contains(&format!("supports cluster levels up to {known},")) && none == "null", "{error}");
             let refused = json(&program.restart(known + 1));
             assert!(refused["refused"].is_string() && !program.stop.is_cancelled(), "{refused}");
             assert_eq!(json(&program.restart(known))["restarts"], true);

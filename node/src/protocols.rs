@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use axum::Router;
-use woad_http::{RejectionResponder, Routes, Services, ErrorFormat, middleware};
+use woad_http::{ErrorFormat, RejectionResponder, Routes, Services, middleware};
 use woad_ui::error::DefaultPageRenderer;
 
 /// Returns the routes of each protocol.
@@ -29,10 +29,16 @@ pub fn https_router(services: Services) -> Router {
     let metrics = services.metrics.clone();
     let router =
         routes().into_iter().map(|routes| routes.into_router(services.clone())).fold(Router::new(), Router::merge);
-    let error_formats = RejectionResponder::from(ErrorFormat::OAuth).with_path_format("/scim", ErrorFormat::Scim).with_path_format("/voms", ErrorFormat::Problem);
-    let error_formats = error_formats.with_path_format("/iam/api/client-registration", ErrorFormat::OAuth).with_path_format("/iam", ErrorFormat::Iam);
-    let error_formats =
-        error_formats.with_path_format("/access/v1", ErrorFormat::Problem).with_path_format("/v1/realms", ErrorFormat::Problem).with_pages(services.clone());
+    let error_formats = RejectionResponder::from(ErrorFormat::OAuth)
+        .with_path_format("/scim", ErrorFormat::Scim)
+        .with_path_format("/voms", ErrorFormat::Problem);
+    let error_formats = error_formats
+        .with_path_format("/iam/api/client-registration", ErrorFormat::OAuth)
+        .with_path_format("/iam", ErrorFormat::Iam);
+    let error_formats = error_formats
+        .with_path_format("/access/v1", ErrorFormat::Problem)
+        .with_path_format("/v1/realms", ErrorFormat::Problem)
+        .with_pages(services.clone());
     middleware::wrap_with_realms(router, error_formats, metrics, Some(services))
 }
 

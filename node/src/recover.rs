@@ -154,9 +154,16 @@ pub async fn run(config: &Config, args: &RecoverArgs) -> Result<ExitCode, Recove
     )?;
     match &mut file {
         Some(file) => match writeln!(file, "{}", text.as_str()).and_then(|()| file.sync_all()) {
-            Ok(()) => writeln!(out, "The new recovery bundle was written to the file; the old bundle no longer opens this cluster.")?,
+            Ok(()) => writeln!(
+                out,
+                "The new recovery bundle was written to the file; the old bundle no longer opens this cluster."
+            )?,
             // The bundle cannot be generated again, so print it.
-            Err(error) => writeln!(out, "The recovery bundle could not be written to the file ({error}). Here it is:\n{}", text.as_str())?,
+            Err(error) => writeln!(
+                out,
+                "The recovery bundle could not be written to the file ({error}). Here it is:\n{}",
+                text.as_str()
+            )?,
         },
         None => writeln!(out, "The new recovery bundle, shown only once:\n{}", text.as_str())?,
     }

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use prometheus::core::Collector;
 use prometheus::{IntCounter, IntCounterVec, Opts};
-use raft_store_core::{StoreRequest, StoreError};
+use raft_store_core::{StoreError, StoreRequest};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
-use woad_identity::rejection::{self, RejectionKind, ProcessRun};
+use woad_identity::rejection::{self, ProcessRun, RejectionKind};
 
 use crate::foreign_callers::ForeignCallers;
 use crate::store::ClusterMember;
@@ -98,7 +98,11 @@ impl RejectionRecorderTask {
         let node = member.control().status().node.0;
         let stopped = stop.clone();
         let task = tokio::spawn(async move {
-            let Ok(id) = services.random() else { return tracing::error!("cannot generate an ID for recording rejected operations: no randomness is available") };
+            let Ok(id) = services.random() else {
+                return tracing::error!(
+                    "cannot generate an ID for recording rejected operations: no randomness is available"
+                );
+            };
             let recorder = RejectionRecorder { services, member, callers, metrics, run: ProcessRun { node, id } };
             while tokio::time::timeout(interval, stopped.cancelled()).await.is_err() {
                 recorder.flush(false).await;
@@ -133,7 +137,8 @@ impl RejectionRecorder {
         for (chain, batch) in rejections.pending_batches(is_last) {
             let request = StoreRequest::new("refusals");
             let run = &self.run;
-            let result = self.services.store.transact(&request, |tx| rejection::write_batch(tx, run, &chain, &batch)).await;
+            let result =
+                self.services.store.transact(&request, |tx| rejection::write_batch(tx, run, &chain, &batch)).await;
             match result {
                 Ok(_) => {
                     rejections.confirm_written(&chain, batch.number);
@@ -167,7 +172,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn hanging_write_does_not_delay_shutdown() {
-        let recording = RejectionRecorderTask { stop: CancellationToken::new(), task: tokio::spawn(std::future::pending()) };
+        let recording =
+            RejectionRecorderTask { stop: CancellationToken::new(), task: tokio::spawn(std::future::pending()) };
         assert!(tokio::time::timeout(2 * FINAL_FLUSH_TIMEOUT, recording.finish()).await.is_ok());
     }
 
@@ -180,7 +186,13 @@ mod tests {
         let http = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(member.store(), http);
         let metrics = RejectionMetrics::new().unwrap();
-        let recording = RejectionRecorderTask::start_with_interval(INTERVAL, services.clone(), member, Arc::default(), metrics.clone());
+        let recording = RejectionRecorderTask::start_with_interval(
+            INTERVAL,
+            services.clone(),
+            member,
+            Arc::default(),
+            metrics.clone(),
+        );
         let realm = RealmId::parse("vo").unwrap();
         let since = std::time::Instant::now();
         let mut noted = 0;

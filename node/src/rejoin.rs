@@ -66,7 +66,9 @@ pub async fn run(config: &Config, opener: &dyn StoreOpener, token: SecretText) -
         raft_store::move_damaged_data(&options.data_dir, &timestamp).context("the old data cannot be moved aside")?;
     let joined = opener.join(options, token).await;
     let member = joined.with_context(|| match &old_data_dir {
-        Some(old_data_dir) => format!("the old data is in {}; run `woad rejoin` again with a new token", old_data_dir.display()),
+        Some(old_data_dir) => {
+            format!("the old data is in {}; run `woad rejoin` again with a new token", old_data_dir.display())
+        }
         None => "run `woad rejoin` again with a new token".to_owned(),
     })?;
     let role = tokio::time::timeout(VOTER_TIMEOUT, wait_for_role(&*member)).await.unwrap_or(RejoinedRole::CatchingUp);

@@ -42,7 +42,9 @@ pub(crate) fn notify_restarting() {
 }
 
 /// Keeps extending systemd's startup timeout until it is dropped.
-pub(crate) struct StartupTimeoutExtender(#[expect(dead_code, reason = "the thread exits when this is dropped")] Option<Sender<()>>);
+pub(crate) struct StartupTimeoutExtender(
+    #[expect(dead_code, reason = "the thread exits when this is dropped")] Option<Sender<()>>,
+);
 
 impl StartupTimeoutExtender {
     /// Starts extending the timeout on an OS thread, because the runtime's threads may all be busy loading.

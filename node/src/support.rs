@@ -25,7 +25,8 @@ impl SupportReporter {
     /// Creates the reporter for a node with this configuration.
     #[must_use]
     pub fn new(config: &Config) -> Self {
-        let configuration = toml::to_string(config).unwrap_or_else(|error| format!("# cannot be serialised: {error}\n"));
+        let configuration =
+            toml::to_string(config).unwrap_or_else(|error| format!("# cannot be serialised: {error}\n"));
         Self { configuration, data_dir: config.node.data_dir.clone() }
     }
 

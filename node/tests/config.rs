@@ -84,7 +84,8 @@ type TextEncoder<'a> = &'a dyn Fn(&str) -> Vec<u8>;
 #[test]
 fn files_load_the_same_in_every_supported_encoding() {
     let fixture = ConfigFixture::new();
-    let file = fixture.write_config(&[("operations.token_file", "'{}/token'"), ("cluster.join_token_file", "'{}/token'")]);
+    let file =
+        fixture.write_config(&[("operations.token_file", "'{}/token'"), ("cluster.join_token_file", "'{}/token'")]);
     fixture.write("token", &"t".repeat(32), 0o600);
     let with_bom = |text: &str| format!("\u{feff}{}", text.replace('\n', "\r\n"));
     let utf16 = |text: &str| with_bom(text).encode_utf16().flat_map(u16::to_le_bytes).collect();
@@ -134,9 +135,9 @@ fn unknown_keys_and_wrong_types_fail_startup_and_report_their_line() {
         (
             "[https]\nlisten = ['127.0.0.1:1', ':::8443']\n",
             2,
-            "https.listen[1]: `:::8443` is no address:port; for all addresses",
+            "https.listen[1]: `:::8443` is not an address:port; for all addresses",
         ),
-        ("[node]\ndebug_fsync_delay = '10'\n", 2, "no duration"),
+        ("[node]\ndebug_fsync_delay = '10'\n", 2, "not a duration"),
         ("[node]\ndebug_fsync_delay = 10\n", 2, "invalid type"),
         ("[log]\nformat = 'xml'\n", 2, "unknown variant"),
         ("[limits]\nconnections = -1\n", 2, "invalid value"),
@@ -230,51 +231,54 @@ fn unusable_configuration_is_detected_before_startup() {
     fixture.write("two", &format!("{0}\n{0}\n", "t".repeat(32)), 0o600);
 
     let bad: &[(&[(&str, &str)], &str)] = &[
-        (&[("https.listen", "[]")], "https.listen: names no address"),
-        (&[("https.listen", "['127.0.0.1:0']")], "https.listen: 127.0.0.1:0 names no port"),
-        (&[("https.listen", "['127.0.0.1:1', '127.0.0.1:1']")], "is taken by https.listen"),
-        (&[("peer.listen", "'127.0.0.1:18443'")], "peer.listen: 127.0.0.1:18443 is taken by https.listen"),
+        (&[("https.listen", "[]")], "https.listen: must list at least one address"),
+        (&[("https.listen", "['127.0.0.1:0']")], "https.listen: 127.0.0.1:0 has no port"),
+        (&[("https.listen", "['127.0.0.1:1', '127.0.0.1:1']")], "is already used by https.listen"),
+        (&[("peer.listen", "'127.0.0.1:18443'")], "peer.listen: 127.0.0.1:18443 is already used by https.listen"),
         (&[("https.certificate", "'{}/none'")], "https.certificate: "),
         (&[("https.certificate", "'{}'")], "is not a regular file"),
         (&[("https.certificate", "'/dev/zero'")], "is not a regular file"),
-        (&[("https.certificate", "'{}/text'")], "https.certificate: holds no PEM certificate"),
+        (&[("https.certificate", "'{}/text'")], "https.certificate: contains no PEM certificate"),
         (&[("https.key", "'{}/cert.pem'")], "https.key: "),
-        (&[("https.key", "'{}/text'")], "https.key: holds no PEM private key"),
+        (&[("https.key", "'{}/text'")], "https.key: contains no PEM private key"),
         (&[("https.key", "'{}/other.pem'")], "https.key: is not the key of the certificate"),
         (&[("https.key", "'{}/wide.pem'")], "mode 0644 is wider than 0640"),
         (&[("https.plain", "true")], "https.plain: is set together with a certificate"),
-        (&[("peer.listen", "'127.0.0.1:0'")], "peer.listen: 127.0.0.1:0 names no port"),
+        (&[("peer.listen", "'127.0.0.1:0'")], "peer.listen: 127.0.0.1:0 has no port"),
         (&[("peer.listen", "'0.0.0.0:7443'")], "peer.advertise: is not set"),
-        (&[("peer.advertise", "'0.0.0.0:7443'")], "peer.advertise: `0.0.0.0:7443` is an address nobody can connect to"),
+        (
+            &[("peer.advertise", "'0.0.0.0:7443'")],
+            "peer.advertise: `0.0.0.0:7443` is a wildcard address, which other nodes cannot connect to",
+        ),
         (&[("peer.advertise", "'node1'")], "peer.advertise: `node1` is not host:port"),
         (&[("peer.members", "['node2:7443']")], "peer.members: `node2:7443` is not ID=host:port"),
         (&[("peer.members", "['2=node2']")], "peer.members: `2=node2` is not host:port"),
-        (&[("peer.members", "['two=node2:7443']")], "peer.members: `two=node2:7443` does not begin with a node's id"),
+        (&[("peer.members", "['two=node2:7443']")], "peer.members: `two=node2:7443` does not start with a node ID"),
         (&[("operations.listen", "'0.0.0.0:9443'")], "operations.listen: 0.0.0.0:9443 is not on loopback"),
         (&[("operations.token_file", "'{}/short'")], "shorter than 32"),
-        (&[("operations.token_file", "'{}/two'")], "more than one line"),
+        (&[("operations.token_file", "'{}/two'")], "must contain a single line"),
         (&[("operations.token_file", "'{}/wide.pem'")], "wider than 0640"),
         (&[("operations.socket", "'/'")], "operations.socket: / is not the path of a file"),
         (&[("cluster.join_token", "''")], "cluster.join_token: is empty"),
         (&[("cluster.join_token", "'a'"), ("cluster.join_token_file", "'{}/token'")], "choose one"),
         (&[("cluster.key_file", "'{}/no/such'")], "cluster.key_file: "),
         (&[("node.data_dir", "'{}/no/such'")], "node.data_dir: "),
-        (&[("node.data_dir", "'{}/text'")], "is not a folder"),
+        (&[("node.data_dir", "'{}/text'")], "is not a directory"),
         (&[("node.debug_fsync_delay", "'2s'")], "node.debug_fsync_delay: 2s is more than 1s"),
-        (&[("log.level", "'inof'")], "log.level: `inof` is no level: write error, warn, info, debug or trace"),
-        (&[("log.level", "''")], "log.level: names no level"),
+        (&[("log.level", "'inof'")], "log.level: `inof` is not a log level: use error, warn, info, debug or trace"),
+        (&[("log.level", "''")], "log.level: no level is given"),
         (&[("log.level", "'info,=,'")], "log.level: "),
-        (&[("log.level", "'\u{3400}='")], "is no level"),
+        (&[("log.level", "'\u{3400}='")], "is not a log level"),
         (&[("limits.connections", "1")], "limits.connections: 1 is not between"),
         (&[("certificates.authorities", "'{}/none'")], "certificates.authorities: "),
         (
             &[("certificates.listen", "['127.0.0.1:18443']")],
-            "certificates.listen: 127.0.0.1:18443 is taken by https.listen",
+            "certificates.listen: 127.0.0.1:18443 is already used by https.listen",
         ),
-        (&[("certificates.listen", "['127.0.0.1:0']")], "certificates.listen: 127.0.0.1:0 names no port"),
-        (&[("certificates.public_port", "0")], "certificates.public_port: 0 is no port"),
-        (&[("certificates.forwarded", "true")], "certificates.forwarded: believes nobody"),
-        (&[("https.proxy_protocol", "true")], "https.proxy_protocol: believes nobody"),
+        (&[("certificates.listen", "['127.0.0.1:0']")], "certificates.listen: 127.0.0.1:0 has no port"),
+        (&[("certificates.public_port", "0")], "certificates.public_port: 0 is not a valid port"),
+        (&[("certificates.forwarded", "true")], "certificates.forwarded: has no trusted proxies"),
+        (&[("https.proxy_protocol", "true")], "https.proxy_protocol: has no trusted proxies"),
     ];
     for (lines, expected) in bad {
         let config = load_config(Some(&fixture.write_config(lines)), &[]).unwrap();

@@ -96,7 +96,11 @@ fn free_address() -> SocketAddr {
     ports::free().unwrap()
 }
 
-async fn send_request(mut stream: impl AsyncRead + AsyncWrite + Unpin, method: &str, path: &str) -> Option<HttpResponse> {
+async fn send_request(
+    mut stream: impl AsyncRead + AsyncWrite + Unpin,
+    method: &str,
+    path: &str,
+) -> Option<HttpResponse> {
     let request = format!("{method} {path} HTTP/1.1\r\nhost: woad\r\ncontent-length: 0\r\nconnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).await.ok()?;
     let mut text = String::new();

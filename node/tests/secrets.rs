@@ -41,7 +41,12 @@ fn free_address() -> SocketAddr {
     ports::free().unwrap()
 }
 
-async fn send_request(mut stream: impl AsyncRead + AsyncWrite + Unpin, line: &str, head: &str, body: &str) -> (u16, Value) {
+async fn send_request(
+    mut stream: impl AsyncRead + AsyncWrite + Unpin,
+    line: &str,
+    head: &str,
+    body: &str,
+) -> (u16, Value) {
     let length = body.len();
     let request = format!("{line} HTTP/1.1\r\n{head}content-length: {length}\r\nconnection: close\r\n\r\n{body}");
     stream.write_all(request.as_bytes()).await.unwrap();
@@ -56,8 +61,11 @@ async fn no_secret_is_logged_at_any_level() {
     let lines = LogBuffer::default();
     let writer = lines.clone();
     let subscriber = tracing_subscriber::fmt().with_env_filter(woad::log::parse_filter("trace").unwrap());
-    let subscriber =
-        subscriber.with_writer(move || writer.clone()).fmt_fields(json::JsonFields).event_format(json::JsonFormatter).finish();
+    let subscriber = subscriber
+        .with_writer(move || writer.clone())
+        .fmt_fields(json::JsonFields)
+        .event_format(json::JsonFormatter)
+        .finish();
     // The test runtime is single-threaded, so the whole node runs on this thread.
     let guard = tracing::subscriber::set_default(subscriber);
 

@@ -94,8 +94,7 @@ async fn new_certificate_is_served_and_invalid_one_is_ignored() {
 
     // An invalid certificate changes only the metric.
     let failed = metrics.tls.reloads.with_label_values(&["failed"]).get();
-    fs::write(dir.path().join("cert.pem"), "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")
-        .unwrap();
+    fs::write(dir.path().join("cert.pem"), "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n").unwrap();
     now.notify_one();
     wait_for_reloads(&metrics, "failed", failed + 1).await;
     assert_eq!(handshake(address, &second).await.unwrap().0, second.to_vec());

@@ -46,7 +46,15 @@ pub(crate) struct ClusterClock {
 impl ClusterClock {
     pub(crate) fn new(env: SharedEnv) -> Self {
         let at = env.boot_time();
-        Self { env, reading: Mutex::new(ClockState { base: Timestamp(0), at, applied: Timestamp(0), leader_time: Timestamp(0) }) }
+        Self {
+            env,
+            reading: Mutex::new(ClockState {
+                base: Timestamp(0),
+                at,
+                applied: Timestamp(0),
+                leader_time: Timestamp(0),
+            }),
+        }
     }
 
     fn extrapolate(&self, state: &ClockState) -> Timestamp {

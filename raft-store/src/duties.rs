@@ -128,7 +128,9 @@ impl BackgroundTasks {
     }
 
     async fn probe(&self) {
-        if self.freshness.age().is_none_or(|age| age >= PROBE_INTERVAL) && self.origin.probe(PROBE_TIMEOUT).await.is_err() {
+        if self.freshness.age().is_none_or(|age| age >= PROBE_INTERVAL)
+            && self.origin.probe(PROBE_TIMEOUT).await.is_err()
+        {
             self.freshness.record_timeout();
         }
     }
@@ -205,7 +207,9 @@ impl BackgroundTasks {
         // While another change holds the lock, every round would repeat the probe in vain.
         drop(self.cluster.change_lock.try_lock().ok()?);
         match self.next_step()? {
-            MembershipStep::Promote(id) => self.cluster.probe_for_promotion(id).await.then_some(MembershipStep::Promote(id)),
+            MembershipStep::Promote(id) => {
+                self.cluster.probe_for_promotion(id).await.then_some(MembershipStep::Promote(id))
+            }
             step => Some(step),
         }
     }
@@ -241,11 +245,16 @@ impl BackgroundTasks {
                 _ if !is_member => return Some(MembershipStep::AddLearner(node.id, node.address)),
                 NodeState::Joining if is_voter => return Some(MembershipStep::MarkActive(node.id)),
                 // A leader that has completed a joint membership may have removed its own vote.
-                NodeState::ReadReplica if node.id == self.cluster.node => return Some(MembershipStep::TransferLeadership),
+                NodeState::ReadReplica if node.id == self.cluster.node => {
+                    return Some(MembershipStep::TransferLeadership);
+                }
                 NodeState::ReadReplica if is_voter => return Some(MembershipStep::Demote(node.id)),
-                NodeState::Joining | NodeState::Active if !is_voter && !self.cluster.is_promotion_postponed(node.id) => {
+                NodeState::Joining | NodeState::Active
+                    if !is_voter && !self.cluster.is_promotion_postponed(node.id) =>
+                {
                     let matched_index = matched.get(&node.id).and_then(Option::as_ref).map_or(0, |id| id.index);
-                    if matched_index > 0 && matched_index + MAX_PROMOTION_LAG >= last && self.cluster.is_alive(node.id) {
+                    if matched_index > 0 && matched_index + MAX_PROMOTION_LAG >= last && self.cluster.is_alive(node.id)
+                    {
                         return Some(MembershipStep::Promote(node.id));
                     }
                 }
@@ -277,7 +286,9 @@ impl BackgroundTasks {
             MembershipStep::Demote(id) => {
                 self.cluster.change_membership(ChangeMembers::RemoveVoters(BTreeSet::from([id])), true).await
             }
-            MembershipStep::LeaveJoint => self.cluster.change_membership(ChangeMembers::AddVoterIds(BTreeSet::new()), true).await,
+            MembershipStep::LeaveJoint => {
+                self.cluster.change_membership(ChangeMembers::AddVoterIds(BTreeSet::new()), true).await
+            }
             // The caller does this, because a transfer takes the lock that is held here.
             MembershipStep::TransferLeadership => Ok(()),
             MembershipStep::MarkActive(id) => {
@@ -362,8 +373,11 @@ impl BackgroundTasks {
             // On a nearly full disk the log is kept short. A follower that lacks purged entries is sent the snapshot.
             let is_disk_low = self.cluster.disk_monitor.usage().space != DiskSpace::Ample;
             let disk_became_low = !std::mem::replace(&mut was_disk_low, is_disk_low) && is_disk_low;
-            let snapshot_threshold =
-                if is_disk_low { LOW_DISK_SNAPSHOT_BYTES.min(self.compaction.snapshot_bytes) } else { self.compaction.snapshot_bytes };
+            let snapshot_threshold = if is_disk_low {
+                LOW_DISK_SNAPSHOT_BYTES.min(self.compaction.snapshot_bytes)
+            } else {
+                self.compaction.snapshot_bytes
+            };
             let due = grown >= snapshot_threshold
                 || (grown > 0 && disk_became_low)
                 || (grown > 0 && snapshot_at.elapsed() >= self.compaction.snapshot_interval);
@@ -381,10 +395,12 @@ impl BackgroundTasks {
             let mut purge = 0;
             while let Some((at, index, at_bytes)) = marks.front().copied() {
                 let grown = bytes.saturating_sub(at_bytes);
-                let is_past_retention = is_disk_low || grown >= self.compaction.keep_bytes || at.elapsed() >= self.compaction.keep_for;
+                let is_past_retention =
+                    is_disk_low || grown >= self.compaction.keep_bytes || at.elapsed() >= self.compaction.keep_for;
                 // On a nearly full disk, entries are not retained for backups: a full disk would break more than the
                 // backups.
-                let archived = is_disk_low || self.cluster.backup_retention.lock().is_none_or(|keep| keep.allows_purge(index, grown));
+                let archived = is_disk_low
+                    || self.cluster.backup_retention.lock().is_none_or(|keep| keep.allows_purge(index, grown));
                 let is_needed_by_follower = !is_disk_low && index > purgeable && grown < MAX_RETAINED_BYTES;
                 if !is_past_retention || !archived || is_needed_by_follower || index > snapshot {
                     break;

@@ -74,7 +74,10 @@ impl SharedEnv {
     ///
     /// # Errors
     /// When the work ends without returning a result.
-    pub(crate) async fn spawn_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
+    pub(crate) async fn spawn_blocking<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> io::Result<T> {
         let (sender, receiver) = oneshot::channel();
         self.run_blocking(Box::new(move || drop(sender.send(work()))));
         receiver.await.map_err(|_| io::Error::other("blocking work was interrupted"))

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::backfill::{self, IndexBackfill, BackfillProgress};
+use raft_store_core::backfill::{self, BackfillProgress, IndexBackfill};
 use raft_store_core::{StoreRequest, TxDecision, View};
 use tokio_util::sync::CancellationToken;
 
@@ -57,7 +57,11 @@ impl BackfillTask {
         loop {
             let step = self.cluster.internal_store.transact(&request, |tx| {
                 let filled = backfill::run_step(tx, index)?;
-                Ok(if filled == BackfillProgress::Idle { TxDecision::NoWrite(filled) } else { TxDecision::Commit(filled) })
+                Ok(if filled == BackfillProgress::Idle {
+                    TxDecision::NoWrite(filled)
+                } else {
+                    TxDecision::Commit(filled)
+                })
             });
             match step.await.map(|done| done.value) {
                 Ok(BackfillProgress::Some) => tokio::time::sleep(STEP_PAUSE).await,

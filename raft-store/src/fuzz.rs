@@ -54,7 +54,9 @@ pub fn peer_message(kind: u8, bytes: &[u8]) -> Option<Vec<u8>> {
         6 => Some(try_decode::<proto::ProposeAnswer>(bytes)?.encode_to_vec()),
         7 => Some(try_decode::<proto::HelloRequest>(bytes)?.encode_to_vec()),
         8 => Some(try_decode::<proto::JoinRequest>(bytes)?.encode_to_vec()),
-        _ => Some(heartbeat::request_to_proto(&heartbeat::request_from_proto(try_decode(bytes)?).ok()?).encode_to_vec()),
+        _ => {
+            Some(heartbeat::request_to_proto(&heartbeat::request_from_proto(try_decode(bytes)?).ok()?).encode_to_vec())
+        }
     }
 }
 

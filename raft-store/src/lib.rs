@@ -58,6 +58,7 @@ pub use disk::{SentinelError, Watermarks};
 pub use fault::FatalError;
 pub use metrics::describe_metrics;
 pub use node::{
-    CompactionPolicy, Node, NodeOptions, DataDirState, REJOIN_ADVICE, StartError, init, join, move_damaged_data, inspect_data_dir, start,
+    CompactionPolicy, DataDirState, Node, NodeOptions, REJOIN_ADVICE, StartError, init, inspect_data_dir, join,
+    move_damaged_data, start,
 };
 pub use trust::RecoveryBundle;

@@ -1,22 +1,22 @@
 //! A running node: how it is initialised, joined to a cluster or restarted, and shut down in order.
 
 mod assemble;
-mod table_observer;
 mod move_damaged_data;
 mod options;
 mod peer_runtime;
 mod start;
 mod stop;
+mod table_observer;
 
 #[cfg(feature = "simulation")]
-pub(crate) use assemble::{PeerListener, StartMode, NodeResources, NodeBuilder};
+pub(crate) use assemble::{NodeBuilder, NodeResources, PeerListener, StartMode};
 pub use move_damaged_data::move_damaged_data;
 pub(crate) use move_damaged_data::{REPLACED_PREFIX, move_aside};
-pub use options::{CompactionPolicy, NodeOptions, DataDirState, REJOIN_ADVICE, StartError};
-pub use start::{init, join, inspect_data_dir, start};
+pub use options::{CompactionPolicy, DataDirState, NodeOptions, REJOIN_ADVICE, StartError};
+pub use start::{init, inspect_data_dir, join, start};
 
-pub(crate) use assemble::{check_owner, load_node_identity, open_database, encode_owner};
-pub(crate) use start::{MEMBER_FILE, parse_advertised_address, read_member_file, lock_data_dir, write_member_file};
+pub(crate) use assemble::{check_owner, encode_owner, load_node_identity, open_database};
+pub(crate) use start::{MEMBER_FILE, lock_data_dir, parse_advertised_address, read_member_file, write_member_file};
 
 use openraft::async_runtime::WatchReceiver;
 use std::sync::Arc;
@@ -137,8 +137,10 @@ impl Node {
         collectors.extend(self.sync.stats().collectors());
         collectors.extend(self.cluster.shared.database.cache_stats.collectors());
         collectors.extend(self.agreement.collectors());
-        let source =
-            crate::metrics::CollectorSource { cluster: Arc::clone(&self.cluster), freshness: Arc::clone(&self.freshness) };
+        let source = crate::metrics::CollectorSource {
+            cluster: Arc::clone(&self.cluster),
+            freshness: Arc::clone(&self.freshness),
+        };
         match StoreCollector::new(source) {
             Ok(collector) => collectors.push(Box::new(collector)),
             Err(error) => tracing::error!(%error, "failed to create the store's metrics"),

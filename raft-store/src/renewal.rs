@@ -70,7 +70,8 @@ impl CertificateRenewer {
     fn generate_identity(&self, now: Timestamp) -> Result<NodeIdentity, RenewalError> {
         let cluster_ca = {
             let kv = self.shared.view().map_err(|error| renewal_error(&error))?;
-            let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).map_err(|_| RenewalError::NoTrustedCa)?;
+            let view =
+                View::open(&kv, &*self.sealer, self.shared.clock.now()).map_err(|_| RenewalError::NoTrustedCa)?;
             if self.sealer.is_sealed() {
                 return Err(RenewalError::Sealed);
             }

@@ -11,6 +11,6 @@ mod runtime;
 pub use crate::disk::FakeDisk;
 pub(crate) use damage::corrupt_run_if_requested;
 pub use damage::{corrupt_next_run, corrupted_run_count};
-pub use inspect::{RaftStatus, LogPosition};
-pub use member::{SyncLatencyFn, SimulatedNodeParts, admit, init, join, start};
+pub use inspect::{LogPosition, RaftStatus};
+pub use member::{SimulatedNodeParts, SyncLatencyFn, admit, init, join, start};
 pub use runtime::{SeededRuntime, seed};

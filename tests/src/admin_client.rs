@@ -16,8 +16,8 @@ use hyper_util::rt::TokioIo;
 use serde_json::Value;
 use tokio::net::UnixStream;
 
-use crate::response::HttpResponse;
 use crate::endpoint::PASSWORD_TIMEOUT;
+use crate::response::HttpResponse;
 
 /// Longer than any operation without a password may take: the store times out after 5 s.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);

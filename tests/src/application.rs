@@ -4,11 +4,11 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 
 use crate::admin_client::AdminClient;
-use crate::response::HttpResponse;
 use crate::browser::{Browser, BrowserPage};
 use crate::endpoint::HttpsEndpoint;
-use crate::user::TestUser;
 use crate::realm::{Client, Realm};
+use crate::response::HttpResponse;
+use crate::user::TestUser;
 
 /// A PKCE code verifier (RFC 7636, appendix B).
 pub const VERIFIER: &str = "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";
@@ -122,10 +122,19 @@ impl TestApplication {
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn push_authorization_request(&self, endpoint: &HttpsEndpoint, scope: &str, overrides: &[(&str, &str)]) -> Result<String> {
+    pub async fn push_authorization_request(
+        &self,
+        endpoint: &HttpsEndpoint,
+        scope: &str,
+        overrides: &[(&str, &str)],
+    ) -> Result<String> {
         let url = reqwest::Url::parse(&format!("http://x{}", self.authorization_url(scope, overrides)))?;
         let form: Vec<_> = url.query_pairs().collect();
-        let response = endpoint.send(endpoint.request(http::Method::POST, "/par").form(&form)).await?.expect_status(201)?.json()?;
+        let response = endpoint
+            .send(endpoint.request(http::Method::POST, "/par").form(&form))
+            .await?
+            .expect_status(201)?
+            .json()?;
         let uri = response.get("request_uri").and_then(Value::as_str).context("no request_uri")?;
         Ok(format!("/authorize?{}", encode_query(&[("client_id", &self.client.id), ("request_uri", uri)])))
     }
@@ -135,7 +144,12 @@ impl TestApplication {
     ///
     /// # Errors
     /// When a step of the flow fails.
-    pub async fn run_authorization_flow(&self, browser: &mut Browser, user: &TestUser, scope: &str) -> Result<BrowserPage> {
+    pub async fn run_authorization_flow(
+        &self,
+        browser: &mut Browser,
+        user: &TestUser,
+        scope: &str,
+    ) -> Result<BrowserPage> {
         let page = browser.open(&self.authorization_url(scope, &[])).await?;
         let page = browser.log_in(page, &user.user_name, &user.password).await?;
         browser.approve_consent(page).await
@@ -166,7 +180,9 @@ impl TestApplication {
     pub async fn request_token(&self, endpoint: &HttpsEndpoint, form: &[(&str, &str)]) -> Result<HttpResponse> {
         match self.client_type {
             ClientType::Confidential => endpoint.post_as_client("/token", &self.client, form).await,
-            ClientType::Public => endpoint.post_form("/token", &[form, &[("client_id", &self.client.id)]].concat()).await,
+            ClientType::Public => {
+                endpoint.post_form("/token", &[form, &[("client_id", &self.client.id)]].concat()).await
+            }
         }
     }
 
@@ -201,7 +217,13 @@ impl TestApplication {
     ///
     /// # Errors
     /// When the flow does not result in tokens.
-    pub async fn sign_in(&self, browser: &mut Browser, endpoint: &HttpsEndpoint, user: &TestUser, scope: &str) -> Result<TokenSet> {
+    pub async fn sign_in(
+        &self,
+        browser: &mut Browser,
+        endpoint: &HttpsEndpoint,
+        user: &TestUser,
+        scope: &str,
+    ) -> Result<TokenSet> {
         let code = self.obtain_code(browser, user, scope).await?;
         TokenSet::from_response(self.redeem_code(endpoint, &code).await?)
     }

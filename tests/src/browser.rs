@@ -8,10 +8,10 @@ use anyhow::{Context as _, Result, bail, ensure};
 use http::Method;
 use http::header::SET_COOKIE;
 
-use crate::response::HttpResponse;
 use crate::endpoint::HttpsEndpoint;
 use crate::html::{HtmlForm, parse_forms};
-use crate::transport::{RoundRobinTransport, BrowserTransport};
+use crate::response::HttpResponse;
+use crate::transport::{BrowserTransport, RoundRobinTransport};
 
 /// The maximum number of redirects in one navigation. A real flow has four.
 const MAX_REDIRECTS: usize = 12;
@@ -147,7 +147,12 @@ impl<T: BrowserTransport> Browser<T> {
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn fetch(&mut self, method: Method, path: &str, form: Option<&[(String, String)]>) -> Result<HttpResponse> {
+    pub async fn fetch(
+        &mut self,
+        method: Method,
+        path: &str,
+        form: Option<&[(String, String)]>,
+    ) -> Result<HttpResponse> {
         let response = self.transport.exchange(method, path, &self.cookie_header(), form).await?;
         let set_cookies: Vec<String> =
             response.headers.get_all(SET_COOKIE).iter().filter_map(|it| Some(it.to_str().ok()?.to_owned())).collect();
@@ -160,7 +165,12 @@ impl<T: BrowserTransport> Browser<T> {
         Ok(response)
     }
 
-    async fn follow_redirects(&mut self, mut method: Method, path: &str, mut form: Option<&[(String, String)]>) -> Result<BrowserPage> {
+    async fn follow_redirects(
+        &mut self,
+        mut method: Method,
+        path: &str,
+        mut form: Option<&[(String, String)]>,
+    ) -> Result<BrowserPage> {
         let mut path = path.to_owned();
         for _ in 0..MAX_REDIRECTS {
             let response = self.fetch(method, &path, form).await?;

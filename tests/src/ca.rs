@@ -89,7 +89,12 @@ impl TestCa {
         Ok(Arc::new(tls.with_single_cert(chain, PrivatePkcs8KeyDer::from(key.serialize_der()).into())?).into())
     }
 
-    fn write_certificate(&self, names: &[&str], dir: &Path, customize: impl FnOnce(&mut CertificateParams)) -> Result<()> {
+    fn write_certificate(
+        &self,
+        names: &[&str],
+        dir: &Path,
+        customize: impl FnOnce(&mut CertificateParams),
+    ) -> Result<()> {
         let mut params = CertificateParams::new(names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>())?;
         customize(&mut params);
         let key = KeyPair::generate()?;

@@ -11,14 +11,14 @@ use tempfile::TempDir;
 use tokio::sync::OwnedSemaphorePermit;
 
 use crate::ca::TestCa;
+use crate::cluster_lock;
 use crate::endpoint::HttpsEndpoint;
 use crate::load_balancer::LoadBalancer;
 use crate::log_fields;
-use crate::node::{HOST, START_MARKER, Node, OTHER_HOST, OTHER_PROGRAM_MARKER};
-use crate::realm::{Client, Realm};
+use crate::node::{HOST, Node, OTHER_HOST, OTHER_PROGRAM_MARKER, START_MARKER};
 use crate::node_spec::NodeSpec;
+use crate::realm::{Client, Realm};
 use crate::state::read_replicated_state;
-use crate::cluster_lock;
 use crate::wait::eventually;
 
 /// The number of lines of each node's log that a failed test prints.
@@ -113,10 +113,16 @@ impl Cluster {
         Self::start_on_loopback(ClusterSetup { nodes: 1, ..ClusterSetup::default() }, sections, None).await
     }
 
-    async fn start_on_loopback(setup: ClusterSetup, sections: &str, permit: Option<OwnedSemaphorePermit>) -> Result<Self> {
+    async fn start_on_loopback(
+        setup: ClusterSetup,
+        sections: &str,
+        permit: Option<OwnedSemaphorePermit>,
+    ) -> Result<Self> {
         let extra = setup.snapshot_bytes.map(|bytes| format!("debug_snapshot_bytes = {bytes}")).unwrap_or_default();
         let specs = (0..setup.nodes + setup.spare)
-            .map(|_| Ok(NodeSpec { node_settings: extra.clone(), sections: sections.to_owned(), ..NodeSpec::loopback()? }))
+            .map(|_| {
+                Ok(NodeSpec { node_settings: extra.clone(), sections: sections.to_owned(), ..NodeSpec::loopback()? })
+            })
             .collect::<Result<Vec<_>>>()?;
         Self::bootstrap(specs, setup.nodes, TempDir::with_prefix("woad-")?, permit).await
     }
@@ -211,7 +217,8 @@ impl Cluster {
     /// # Errors
     /// When the request is rejected.
     pub async fn create_join_token(&self, index: usize) -> Result<String> {
-        let response = self.node(index)?.admin.post("/v1/cluster/join-tokens", &json!({})).await?.expect_status(201)?.json()?;
+        let response =
+            self.node(index)?.admin.post("/v1/cluster/join-tokens", &json!({})).await?.expect_status(201)?.json()?;
         let token = response.get("token").and_then(Value::as_str).context("no token")?;
         let secret = token.split('.').nth(2).context("a join token has a secret")?;
         self.register_secret(secret);
@@ -294,7 +301,12 @@ impl Cluster {
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn create_realm_behind(&self, load_balancer: &LoadBalancer, index: usize, settings: Value) -> Result<Realm> {
+    pub async fn create_realm_behind(
+        &self,
+        load_balancer: &LoadBalancer,
+        index: usize,
+        settings: Value,
+    ) -> Result<Realm> {
         let hosts: Vec<String> = std::iter::once(load_balancer.authority()).chain(self.realm_hosts(HOST)).collect();
         Realm::create(&self.node(index)?.admin, "main", &hosts, settings).await
     }
@@ -339,17 +351,18 @@ impl Cluster {
         let nodes: Vec<&Node> = self.nodes.iter().filter(|node| running.contains(&node.index)).collect();
         // Nodes also write on their own (checkpoints, counts of rejected attempts). If such a write happens while they
         // are being read, it may explain a difference, so everything is read again.
-        let comparison = eventually("the nodes stand at one entry while they are read", STATE_READ_TIMEOUT, async || {
-            let before = common_applied_index(&nodes).await?;
-            let mut states = Vec::new();
-            for node in &nodes {
-                states.push((node.index, read_replicated_state(node).await.ok()?));
-            }
-            match find_first_difference(&states) {
-                None => Some(Ok(())),
-                Some(difference) => (common_applied_index(&nodes).await? == before).then_some(Err(difference)),
-            }
-        });
+        let comparison =
+            eventually("the nodes stand at one entry while they are read", STATE_READ_TIMEOUT, async || {
+                let before = common_applied_index(&nodes).await?;
+                let mut states = Vec::new();
+                for node in &nodes {
+                    states.push((node.index, read_replicated_state(node).await.ok()?));
+                }
+                match find_first_difference(&states) {
+                    None => Some(Ok(())),
+                    Some(difference) => (common_applied_index(&nodes).await? == before).then_some(Err(difference)),
+                }
+            });
         comparison.await?.0.map_err(anyhow::Error::msg)
     }
 
@@ -367,7 +380,8 @@ impl Cluster {
         self.assert_replicas_equal().await?;
         for index in self.running_nodes() {
             let metrics = self.node(index)?.admin.get("/metrics").await?.expect_status(200)?.body;
-            let is_internal_error = |line: &&str| line.starts_with("woad_http_requests_total") && line.contains("code=\"500\"");
+            let is_internal_error =
+                |line: &&str| line.starts_with("woad_http_requests_total") && line.contains("code=\"500\"");
             if let Some(line) = metrics.lines().find(is_internal_error) {
                 bail!("node {} answered 500: {line}", index + 1);
             }

@@ -4,10 +4,10 @@
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 
-use crate::response::HttpResponse;
 use crate::application::TestApplication;
 use crate::browser::{Browser, BrowserPage};
 use crate::endpoint::HttpsEndpoint;
+use crate::response::HttpResponse;
 use crate::user::TestUser;
 
 /// The codes of a device authorization response.

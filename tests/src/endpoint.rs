@@ -6,9 +6,9 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use reqwest::{Certificate, Identity};
 
-use crate::response::HttpResponse;
 use crate::node::{HOST, OTHER_HOST};
 use crate::realm::Client;
+use crate::response::HttpResponse;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(8);
 /// The timeout of a request with a password. The password is hashed at a low priority, which takes seconds on a busy machine.
@@ -57,7 +57,12 @@ impl HttpsEndpoint {
     ///
     /// # Errors
     /// When a certificate is unusable.
-    pub fn with_source_ip(source_ip: IpAddr, address: SocketAddr, ca_pem: &str, identity: Option<&str>) -> Result<Self> {
+    pub fn with_source_ip(
+        source_ip: IpAddr,
+        address: SocketAddr,
+        ca_pem: &str,
+        identity: Option<&str>,
+    ) -> Result<Self> {
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let mut client = reqwest::Client::builder()
             .tls_certs_only([Certificate::from_pem(ca_pem.as_bytes())?])

@@ -13,7 +13,8 @@ use crate::load_balancer::LoadBalancer;
 use crate::size::quick_or_full;
 
 /// Environment variables that can override the CAs that a program trusts.
-const CA_OVERRIDE_VARIABLES: [&str; 4] = ["SSL_CERT_FILE", "CURL_CA_BUNDLE", "REQUESTS_CA_BUNDLE", "NODE_EXTRA_CA_CERTS"];
+const CA_OVERRIDE_VARIABLES: [&str; 4] =
+    ["SSL_CERT_FILE", "CURL_CA_BUNDLE", "REQUESTS_CA_BUNDLE", "NODE_EXTRA_CA_CERTS"];
 /// The line with which a script requests a switch to another node. The test replies with a line too.
 const SWITCH_NODE_LINE: &str = "turn";
 /// The line that ends a script's output and precedes its result.
@@ -147,7 +148,12 @@ impl ExternalProgram {
     ///
     /// # Errors
     /// When the script fails or takes longer than `timeout`. Its standard error goes to that of the test.
-    pub async fn run_interactive(mut self, request: &Value, load_balancer: &LoadBalancer, timeout: Duration) -> Result<Value> {
+    pub async fn run_interactive(
+        mut self,
+        request: &Value,
+        load_balancer: &LoadBalancer,
+        timeout: Duration,
+    ) -> Result<Value> {
         let session = async {
             let mut child = self.command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
             let mut input = child.stdin.take().context("no standard input")?;

@@ -80,7 +80,9 @@ fn parse_attributes(tag: &str) -> Vec<(String, String)> {
         (2..=4).find_map(|group| captures.get(group)).map_or("", |group_match| group_match.as_str()).to_owned()
     };
     let matches = ATTRIBUTES.captures_iter(tag);
-    matches.filter_map(|captures| Some((captures.get(1)?.as_str().to_ascii_lowercase(), unescape_html(&value(&captures))))).collect()
+    matches
+        .filter_map(|captures| Some((captures.get(1)?.as_str().to_ascii_lowercase(), unescape_html(&value(&captures)))))
+        .collect()
 }
 
 fn find_attribute<'a>(attributes: &'a [(String, String)], name: &str) -> Option<&'a str> {
@@ -100,9 +102,13 @@ fn parse_input(tag_name: &str, attributes: &[(String, String)]) -> Option<(Strin
 
 /// Returns the name and value that a select submits, or `None` if no option is preselected.
 fn parse_select(select: &str, options: &str) -> Option<(String, String)> {
-    let mut options = OPTIONS.captures_iter(options).filter_map(|option| Some(parse_attributes(option.get(1)?.as_str())));
+    let mut options =
+        OPTIONS.captures_iter(options).filter_map(|option| Some(parse_attributes(option.get(1)?.as_str())));
     let selected = options.find(|option| find_attribute(option, "selected").is_some())?;
-    Some((find_attribute(&parse_attributes(select), "name")?.to_owned(), find_attribute(&selected, "value")?.to_owned()))
+    Some((
+        find_attribute(&parse_attributes(select), "name")?.to_owned(),
+        find_attribute(&selected, "value")?.to_owned(),
+    ))
 }
 
 /// Parses all POST forms of a page.

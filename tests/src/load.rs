@@ -84,7 +84,12 @@ impl Writer {
 
 impl BackgroundWriters {
     /// Starts `writers_per_node` writers on each of these nodes.
-    pub fn start<'a>(nodes: impl IntoIterator<Item = &'a Node>, realm: &Realm, client: &Client, writers_per_node: usize) -> Self {
+    pub fn start<'a>(
+        nodes: impl IntoIterator<Item = &'a Node>,
+        realm: &Realm,
+        client: &Client,
+        writers_per_node: usize,
+    ) -> Self {
         let (mut tasks, stop, shared) = (JoinSet::new(), CancellationToken::new(), Arc::default());
         for node in nodes {
             for task in 0..writers_per_node {

@@ -31,7 +31,11 @@ impl Backends {
     async fn connect(&self) -> Option<TcpStream> {
         for _ in &self.addresses {
             let index = self.next.fetch_add(1, Ordering::Relaxed) % self.addresses.len();
-            let (Some(address), Some(connection_counts)) = (self.addresses.get(index), self.connection_counts.get(index)) else { continue };
+            let (Some(address), Some(connection_counts)) =
+                (self.addresses.get(index), self.connection_counts.get(index))
+            else {
+                continue;
+            };
             if let Ok(stream) = TcpStream::connect(address).await {
                 connection_counts.fetch_add(1, Ordering::Relaxed);
                 return Some(stream);
@@ -60,7 +64,11 @@ impl LoadBalancer {
         let listener = TcpListener::bind(ports::free()?).await?;
         let address = listener.local_addr()?;
         let connection_counts: Arc<[AtomicUsize]> = addresses.iter().map(|_| AtomicUsize::new(0)).collect();
-        let backends = Arc::new(Backends { addresses, connection_counts: Arc::clone(&connection_counts), next: AtomicUsize::new(0) });
+        let backends = Arc::new(Backends {
+            addresses,
+            connection_counts: Arc::clone(&connection_counts),
+            next: AtomicUsize::new(0),
+        });
         let (resets, reset) = watch::channel(0);
         let task = tokio::spawn(async move {
             let mut connections = JoinSet::new();

@@ -124,7 +124,9 @@ impl LogSchema {
             let parsed = collector.deserialize(&mut serde_json::Deserializer::from_str(line));
             for (path, kind) in found.drain(..).filter(|_| parsed.is_ok()) {
                 match self.fields.entry(path) {
-                    Entry::Vacant(new) => drop(new.insert(ObservedField { kind: kind.to_owned(), line: line.to_owned() })),
+                    Entry::Vacant(new) => {
+                        new.insert(ObservedField { kind: kind.to_owned(), line: line.to_owned() });
+                    }
                     Entry::Occupied(known) if known.get().kind == kind => {}
                     Entry::Occupied(known) => {
                         let (path, ObservedField { kind: before, line: other }) = (known.key(), known.get());
@@ -145,7 +147,8 @@ impl LogSchema {
 /// # Errors
 /// When a field has different types in two lines. The error includes both lines.
 pub(crate) fn assert_consistent_types(log: &str) -> Result<()> {
-    let program_id = find_program("woad")?.metadata().map(|metadata| format!("{} {}", metadata.ino(), metadata.ctime()))?;
+    let program_id =
+        find_program("woad")?.metadata().map(|metadata| format!("{} {}", metadata.ino(), metadata.ctime()))?;
     let path = create_artifacts_dir("log")?.join("fields.json");
     let mut file = File::options().create(true).truncate(false).read(true).write(true).open(path)?;
     flock(&file, FlockOperation::LockExclusive)?;
@@ -175,8 +178,10 @@ mod tests {
 
     #[test]
     fn field_with_two_types_is_detected() {
-        let check = |lines: &[&str]| LogSchema::default().add_lines(lines.iter().copied()).map_err(|error| error.to_string());
-        let consistent = [r#"{"a":1,"b":{"a":"x"},"c":null,"d":[]}"#, r#"{"a":-2.5,"c":[1],"d":["x"]}"#, r#"{"a":"x","b"#];
+        let check =
+            |lines: &[&str]| LogSchema::default().add_lines(lines.iter().copied()).map_err(|error| error.to_string());
+        let consistent =
+            [r#"{"a":1,"b":{"a":"x"},"c":null,"d":[]}"#, r#"{"a":-2.5,"c":[1],"d":["x"]}"#, r#"{"a":"x","b"#];
         assert_eq!(check(&consistent), Ok(()));
         for (lines, told) in [
             ([r#"{"a":1}"#, r#"{"a":"1"}"#], "field .a is text here, and a number there"),

@@ -87,7 +87,8 @@ impl NodeSpec {
     /// Checks that no two nodes have the same HTTPS address or the same peer address.
     pub(crate) fn ensure_distinct_addresses(specs: &[Self]) -> Result<()> {
         for (index, spec) in specs.iter().enumerate() {
-            let is_duplicate = specs.iter().skip(index + 1).any(|other| other.https == spec.https || other.peer == spec.peer);
+            let is_duplicate =
+                specs.iter().skip(index + 1).any(|other| other.https == spec.https || other.peer == spec.peer);
             ensure!(!is_duplicate, "two nodes at {} or {}", spec.https, spec.peer);
         }
         Ok(())

@@ -118,7 +118,12 @@ pub const UNAUTHENTICATED: u16 = 16;
 ///
 /// # Errors
 /// When the call hangs.
-pub async fn call(address: SocketAddr, identity: Option<&PeerIdentity>, method: &str, message: &[u8]) -> Result<CallOutcome> {
+pub async fn call(
+    address: SocketAddr,
+    identity: Option<&PeerIdentity>,
+    method: &str,
+    message: &[u8],
+) -> Result<CallOutcome> {
     let path = format!("/woad.peer.v1.Peer/{method}");
     let mut phase = "while connecting";
     let attempt = async {

@@ -168,7 +168,12 @@ impl PeerProxy {
     ///
     /// # Errors
     /// When the address is in use.
-    pub async fn start(address: SocketAddr, target: SocketAddr, own: PathBuf, member_dirs: Vec<PathBuf>) -> Result<Self> {
+    pub async fn start(
+        address: SocketAddr,
+        target: SocketAddr,
+        own: PathBuf,
+        member_dirs: Vec<PathBuf>,
+    ) -> Result<Self> {
         let listener = TcpListener::bind(address).await?;
         let (faults, (resets, reset)) = (Arc::<ProxyFaults>::default(), watch::channel(0));
         let backend = Arc::new(ProxyBackend { target, data_dir: own, member_dirs, faults: Arc::clone(&faults) });
@@ -290,7 +295,8 @@ impl ProxyBackend {
         let connector = TlsConnector::from(Arc::new(client_config(caller.as_ref())?));
         let to = connector.connect(ServerName::try_from("localhost")?, tcp).await?;
         let ((from_read, from_write), (to_read, to_write)) = (split(from), split(to));
-        let ((request_tx, request_rx), (response_tx, response_rx)) = (mpsc::channel(MAX_QUEUED_FRAMES), mpsc::channel(MAX_QUEUED_FRAMES));
+        let ((request_tx, request_rx), (response_tx, response_rx)) =
+            (mpsc::channel(MAX_QUEUED_FRAMES), mpsc::channel(MAX_QUEUED_FRAMES));
         let (has_backlog, (hold, backlog_rx)) = (AtomicBool::new(false), mpsc::channel(MAX_QUEUED_FRAMES));
         let drain = backlog::drain(backlog_rx, response_tx.clone(), || self.faults.caller_faults(source).drain_gap);
         let read = self.forward_responses(to_read, response_tx, &has_backlog, hold);

@@ -10,9 +10,9 @@ use rcgen::{KeyPair, PKCS_ED25519, SigningKey as _};
 use serde_json::{Value, json};
 
 use crate::admin_client::AdminClient;
-use crate::response::HttpResponse;
 use crate::endpoint::HttpsEndpoint;
 use crate::realm::Realm;
+use crate::response::HttpResponse;
 
 const ASSERTION_LIFETIME_SECONDS: u64 = 600;
 

@@ -20,7 +20,11 @@ pub enum LeaderOrder {
 ///
 /// # Errors
 /// When a node does not stop or start, or there is no leader afterwards.
-pub async fn run_rolling_upgrade(cluster: &mut Cluster, program: Option<&Path>, leader_order: LeaderOrder) -> Result<()> {
+pub async fn run_rolling_upgrade(
+    cluster: &mut Cluster,
+    program: Option<&Path>,
+    leader_order: LeaderOrder,
+) -> Result<()> {
     let all: Vec<usize> = (0..cluster.nodes.len()).collect();
     let mut remaining = all.clone();
     while !remaining.is_empty() {

@@ -6,10 +6,10 @@ use http::header::CONTENT_TYPE;
 use serde_json::{Value, json};
 
 use crate::admin_client::AdminClient;
-use crate::response::HttpResponse;
 use crate::endpoint::HttpsEndpoint;
-use crate::user::{PASSWORD, TestUser};
 use crate::realm::{Client, Realm};
+use crate::response::HttpResponse;
+use crate::user::{PASSWORD, TestUser};
 
 const SCIM_MEDIA_TYPE: &str = "application/scim+json";
 const USER_SCHEMA: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
@@ -90,7 +90,8 @@ impl ScimClient {
     /// # Errors
     /// When the request is rejected.
     pub async fn create_user(&self, user_name: &str) -> Result<TestUser> {
-        let created = self.send(Method::POST, "/Users", Some(&Self::user_body(user_name))).await?.expect_status(201)?.json()?;
+        let created =
+            self.send(Method::POST, "/Users", Some(&Self::user_body(user_name))).await?.expect_status(201)?.json()?;
         let id = created.get("id").and_then(Value::as_str).context("no id")?.to_owned();
         Ok(TestUser { id, user_name: user_name.to_owned(), password: PASSWORD.to_owned() })
     }

@@ -114,9 +114,13 @@ impl Slapd {
         };
         let root_entry = "dn: dc=lab\nobjectClass: dcObject\nobjectClass: organization\no: Lab\n\n";
         fs::write(dir.path().join("all.ldif"), [root_entry, &account("woad"), &account("limited"), entries].concat())?;
-        tools::run("/usr/sbin/slapadd", &["-q", "-f", &format!("{path}/slapd.conf"), "-l", &format!("{path}/all.ldif")])?;
+        tools::run(
+            "/usr/sbin/slapadd",
+            &["-q", "-f", &format!("{path}/slapd.conf"), "-l", &format!("{path}/all.ldif")],
+        )?;
         let ca = ca.pem().to_owned();
-        let mut slapd = Self { ldap_address: ports::free()?, ldaps_address: ports::free()?, ca_pem: ca, child: None, dir };
+        let mut slapd =
+            Self { ldap_address: ports::free()?, ldaps_address: ports::free()?, ca_pem: ca, child: None, dir };
         slapd.restart().await?;
         Ok(slapd)
     }
@@ -193,8 +197,18 @@ impl Slapd {
     pub fn modify(&self, ldif: &str) -> Result<()> {
         let file = self.dir.path().join("change.ldif");
         fs::write(&file, ldif)?;
-        let args =
-            ["-a", "-x", "-H", &self.starttls_url(), "-D", "cn=root,dc=lab", "-w", "root", "-f", &file.to_string_lossy()];
+        let args = [
+            "-a",
+            "-x",
+            "-H",
+            &self.starttls_url(),
+            "-D",
+            "cn=root,dc=lab",
+            "-w",
+            "root",
+            "-f",
+            &file.to_string_lossy(),
+        ];
         tools::run("ldapmodify", &args).map(drop)
     }
 }

@@ -89,7 +89,13 @@ impl SmtpSink {
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 // Errors are ignored: a client that disconnects has nothing more to send.
-                tokio::spawn(handle_connection(stream, delay, Arc::clone(&emails), Arc::clone(&unacknowledged), held.clone()));
+                tokio::spawn(handle_connection(
+                    stream,
+                    delay,
+                    Arc::clone(&emails),
+                    Arc::clone(&unacknowledged),
+                    held.clone(),
+                ));
             }
         });
         Ok(sink)

@@ -4,8 +4,8 @@ use anyhow::{Context as _, Result};
 use http::Method;
 use http::header::COOKIE;
 
-use crate::response::HttpResponse;
 use crate::endpoint::HttpsEndpoint;
+use crate::response::HttpResponse;
 
 /// A transport that carries a browser's requests to the provider.
 pub trait BrowserTransport {

@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::admin_client::AdminClient;
-use crate::user::TestUser;
 use crate::realm::Realm;
+use crate::user::TestUser;
 
 /// The host name that appears in every attribute certificate.
 const HOST: &str = "voms.test.example";

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use serde_json::Value;
-use woad_tests::{Node, program};
+use woad_tests::{Node, find_program};
 
 /// A directory that holds one backup, and the recovery bundle that decrypts it.
 pub(super) struct BackupDir {

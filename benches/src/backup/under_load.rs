@@ -9,10 +9,10 @@ use woad_tests::Node;
 
 use super::RUNS;
 use super::backup_dir::BackupDir;
-use crate::load::{self, RequestSpec, LoadTarget, RunStats, RepeatWorkload, Workload, median};
+use crate::harness::{BenchCluster, token_request};
+use crate::load::{self, LoadTarget, RepeatWorkload, RequestSpec, RunStats, Workload, median};
 use crate::measure::READERS;
 use crate::report::{Report, ResultRow, format_duration};
-use crate::harness::{BenchCluster, token_request};
 
 /// The duration of the run that finds the peak rate, and of each run without a backup.
 const RUN_DURATION: Duration = Duration::from_secs(2);
@@ -38,13 +38,19 @@ impl Workload for BackgroundWorkload<'_> {
 }
 
 /// Requests tokens for as long as a backup takes.
-async fn measure_during_backup(node: &Node, backup_dir: &BackupDir, target: &LoadTarget, requests: &[RequestSpec]) -> anyhow::Result<RunStats> {
+async fn measure_during_backup(
+    node: &Node,
+    backup_dir: &BackupDir,
+    target: &LoadTarget,
+    requests: &[RequestSpec],
+) -> anyhow::Result<RunStats> {
     /// A backup that takes longer than this has failed.
     const BACKUP_TIMEOUT: Duration = Duration::from_secs(1800);
     let mut backup = tokio::process::Command::from(backup_dir.backup_command(node)?);
     let mut backup = backup.stdout(std::process::Stdio::null()).kill_on_drop(true).spawn()?;
     let ended = Cell::new(false);
-    let workload = BackgroundWorkload { tokens: RepeatWorkload::new(requests, BACKUP_TIMEOUT, TOKEN_MARKER), ended: &ended };
+    let workload =
+        BackgroundWorkload { tokens: RepeatWorkload::new(requests, BACKUP_TIMEOUT, TOKEN_MARKER), ended: &ended };
     let wait_for_backup = async {
         let status = backup.wait().await;
         ended.set(true);

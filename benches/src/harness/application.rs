@@ -3,7 +3,7 @@
 use http::Request;
 use http::header::AUTHORIZATION;
 use serde_json::json;
-use woad_tests::{AdminClient, TestApplication, ClientType, Realm, TokenSet};
+use woad_tests::{AdminClient, ClientType, Realm, TestApplication, TokenSet};
 
 use super::browser::Browser;
 use super::realm::{basic_auth_header, encode_form};
@@ -23,7 +23,11 @@ pub(crate) enum RefreshMode {
 }
 
 /// Registers the application as a client.
-pub(crate) async fn register_application(admin: &AdminClient, realm: &Realm, mode: RefreshMode) -> anyhow::Result<TestApplication> {
+pub(crate) async fn register_application(
+    admin: &AdminClient,
+    realm: &Realm,
+    mode: RefreshMode,
+) -> anyhow::Result<TestApplication> {
     let client = json!({
         "client_name": "application",
         "grant_types": ["authorization_code", "refresh_token"],
@@ -47,5 +51,7 @@ pub(crate) async fn obtain_code(application: &TestApplication, browser: &mut Bro
 pub(crate) async fn obtain_tokens(application: &TestApplication, browser: &mut Browser) -> anyhow::Result<TokenSet> {
     let code = obtain_code(application, browser).await?;
     let request = Request::post("/token").header(AUTHORIZATION, basic_auth_header(&application.client));
-    TokenSet::from_response(browser.transport.send(request, Some(encode_form(&application.code_grant_form(&code)))).await?)
+    TokenSet::from_response(
+        browser.transport.send(request, Some(encode_form(&application.code_grant_form(&code)))).await?,
+    )
 }

@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 use bytes::Bytes;
 use http::header::{CONTENT_TYPE, COOKIE, HOST};
 use http::{Method, Request, request};
-use woad_tests::{HttpResponse, HtmlForm, Node, TestUser, Realm, BrowserTransport};
+use woad_tests::{BrowserTransport, HtmlForm, HttpResponse, Node, Realm, TestUser};
 
 use super::http::HttpConnection;
 use super::realm::encode_form;
@@ -29,7 +29,11 @@ impl KeepAliveTransport {
 
     /// Sends a request, optionally with a form. Reconnects if the connection was closed, by us or by the node's idle
     /// timeout.
-    pub(crate) async fn send(&mut self, request: request::Builder, form: Option<String>) -> anyhow::Result<HttpResponse> {
+    pub(crate) async fn send(
+        &mut self,
+        request: request::Builder,
+        form: Option<String>,
+    ) -> anyhow::Result<HttpResponse> {
         let mut request = request.header(HOST, &self.host);
         if form.is_some() {
             request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
@@ -63,7 +67,8 @@ impl BrowserTransport for KeepAliveTransport {
 
 /// Opens a browser that connects to this node from this address.
 pub(crate) fn open_browser(node: &Node, from: Ipv4Addr, realm: &Realm) -> Browser {
-    let transport = KeepAliveTransport { to: node.https_address, from, host: realm.host().to_owned(), connection: None };
+    let transport =
+        KeepAliveTransport { to: node.https_address, from, host: realm.host().to_owned(), connection: None };
     Browser::with_transport(transport, &realm.issuer)
 }
 

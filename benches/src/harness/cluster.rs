@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use serde_json::{Value, json};
-use woad_tests::{AdminClient, Client, Node, Realm, NodeSpec};
+use woad_tests::{AdminClient, Client, Node, NodeSpec, Realm};
 
 use crate::load::LoadTarget;
 
-use super::{ClientTls, register_machine_client, create_realm, start_nodes};
+use super::{ClientTls, create_realm, register_machine_client, start_nodes};
 
 /// A running cluster with a realm and a client: its nodes in start order, and its leader.
 pub(crate) struct BenchCluster {

@@ -2,13 +2,13 @@
 
 use std::time::{Duration, Instant};
 
-use crate::disk::FlushLatency;
-use crate::families::{RefreshFamilies, MAX_FAMILIES_PER_USER, sign_in_all};
 use crate::bottleneck::{CpuMeter, WaitCause};
+use crate::disk::FlushLatency;
+use crate::families::{MAX_FAMILIES_PER_USER, RefreshFamilies, sign_in_all};
+use crate::harness::{BenchCluster, RefreshMode, create_users_with_passwords, register_application};
 use crate::memory::add_memory_row;
 use crate::refresh::{self, RotationPlan};
 use crate::report::{Report, ResultRow, print_progress};
-use crate::harness::{BenchCluster, RefreshMode, create_users_with_passwords, register_application};
 
 /// The number of families to compare with.
 const BASELINE_FAMILIES: usize = 1_000;
@@ -21,14 +21,26 @@ const IN_FLIGHT: usize = 64;
 const USERS_PER_BATCH: usize = 500;
 
 /// Runs the benchmarks and adds their rows.
-pub(crate) async fn run(cluster: &BenchCluster, count: usize, flush: FlushLatency, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(
+    cluster: &BenchCluster,
+    count: usize,
+    flush: FlushLatency,
+    report: &mut Report,
+) -> anyhow::Result<()> {
     let (admin, realm) = (cluster.admin()?, &cluster.realm);
-    let users = create_users_with_passwords(&cluster.leader()?.admin, realm, count.max(BASELINE_FAMILIES).div_ceil(MAX_FAMILIES_PER_USER)).await?;
+    let users = create_users_with_passwords(
+        &cluster.leader()?.admin,
+        realm,
+        count.max(BASELINE_FAMILIES).div_ceil(MAX_FAMILIES_PER_USER),
+    )
+    .await?;
     let plan = RotationPlan { in_flight: IN_FLIGHT, flush_delay: None, flush };
     // Use a separate client, because a user's families are limited per client.
     let baseline = RefreshFamilies::new(register_application(admin, realm, RefreshMode::Rotate).await?);
     let baseline_users = users.len().min(BASELINE_FAMILIES / BASELINE_FAMILIES_PER_USER);
-    baseline.grow_to(&mut sign_in_all(cluster, users.get(..baseline_users).unwrap_or_default()).await?, BASELINE_FAMILIES).await?;
+    baseline
+        .grow_to(&mut sign_in_all(cluster, users.get(..baseline_users).unwrap_or_default()).await?, BASELINE_FAMILIES)
+        .await?;
     let rate = refresh::measure_rotation(cluster, &baseline, plan, None, report).await?;
     let families = RefreshFamilies::new(register_application(admin, realm, RefreshMode::Rotate).await?);
     let (mut elapsed, mut limit) = (Duration::ZERO, String::new());

@@ -1,9 +1,9 @@
 //! Shows that issuing tokens stores nothing, by comparing the nodes' disk usage before and after very many are issued.
 
 use crate::bottleneck::{CpuMeter, WaitCause};
+use crate::harness::{BenchCluster, token_request};
 use crate::load::{self, CountedWorkload};
 use crate::report::{Report, ResultRow, print_progress};
-use crate::harness::{BenchCluster, token_request};
 
 use super::disk::used_mib;
 
@@ -28,7 +28,10 @@ pub(crate) async fn run(cluster: &BenchCluster, count: usize, report: &mut Repor
     let (mut issued, mut elapsed, meter) = (0, 0.0, CpuMeter::start());
     while issued < count {
         let batch = PROGRESS_STEP.min(count - issued);
-        elapsed += load::run(&target, CONNECTIONS, &CountedWorkload::new(token_request(), batch, "access_token")).await?.elapsed.as_secs_f64();
+        elapsed += load::run(&target, CONNECTIONS, &CountedWorkload::new(token_request(), batch, "access_token"))
+            .await?
+            .elapsed
+            .as_secs_f64();
         issued += batch;
         print_progress(&format!("{issued} tokens"));
     }
@@ -37,7 +40,8 @@ pub(crate) async fn run(cluster: &BenchCluster, count: usize, report: &mut Repor
     report.add(row.with_bottleneck(meter.stop().bottleneck(WaitCause::RoundTrips)));
     let after = disk_usage(cluster);
     let largest = after.iter().copied().fold(0.0, f64::max);
-    let row = ResultRow::new(format!("data of a node on disk after {count} issued tokens (the largest)"), largest, "MiB");
+    let row =
+        ResultRow::new(format!("data of a node on disk after {count} issued tokens (the largest)"), largest, "MiB");
     let comparison = format!("before {}; after {} MiB", format_sizes(&before), format_sizes(&after));
     report.add(row.with_bottleneck("nothing is written").with_comparison(&comparison));
     Ok(())

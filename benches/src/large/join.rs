@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use woad_tests::eventually;
 
 use crate::bottleneck::{CpuMeter, WaitCause};
+use crate::harness::{BenchCluster, MetricsSample, count_voters, plain_site, wait_until_ready};
 use crate::report::{Report, ResultRow};
-use crate::harness::{BenchCluster, MetricsSample, plain_site, wait_until_ready, count_voters};
 
 use super::disk::used_mib;
 
@@ -30,8 +30,9 @@ pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyh
     let metrics = MetricsSample::scrape(node).await?;
     let get = |name: &str| metrics.get(name).unwrap_or_default();
     let row = ResultRow::new("a fourth node joins, process to ready and voting", until_voter.as_secs_f64() * 1e3, "ms");
-    let row =
-        row.with_bottleneck(usage.bottleneck(WaitCause::RoundTrips)).with_comparison(&format!("ready after {:.0} ms", ready.as_secs_f64() * 1e3));
+    let row = row
+        .with_bottleneck(usage.bottleneck(WaitCause::RoundTrips))
+        .with_comparison(&format!("ready after {:.0} ms", ready.as_secs_f64() * 1e3));
     report.add(row.with_note(format!(
         "{:.0} snapshots installed, log up to {:.0}; {:.0} MiB on its disk, {:.0} MiB on the leader's",
         get("woad_snapshot_installs_total"),

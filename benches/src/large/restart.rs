@@ -6,11 +6,11 @@ use std::time::Instant;
 use bytes::Bytes;
 use http::{Response, StatusCode};
 
+use crate::harness::{BenchCluster, START_TIMEOUT, wait_until_ready};
 use crate::load::{self, RequestSpec, Workload, median};
 use crate::machine::cpu_time;
 use crate::report::{Report, ResultRow};
 use crate::scim::Provisioner;
-use crate::harness::{BenchCluster, START_TIMEOUT, wait_until_ready};
 
 const RESTARTS: usize = 3;
 /// The number of connections that write to the leader meanwhile.
@@ -35,7 +35,11 @@ impl Workload for CreateUsersWorkload<'_> {
 }
 
 /// Runs the benchmark and adds its row.
-pub(crate) async fn run(cluster: &mut BenchCluster, provisioner: &Provisioner, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(
+    cluster: &mut BenchCluster,
+    provisioner: &Provisioner,
+    report: &mut Report,
+) -> anyhow::Result<()> {
     let users = provisioner.created();
     let (mut starts, mut cpu_times, mut created) = (Vec::new(), Vec::new(), 0);
     for _ in 0..RESTARTS {
@@ -65,8 +69,10 @@ pub(crate) async fn run(cluster: &mut BenchCluster, provisioner: &Provisioner, r
     let slowest = starts.iter().copied().fold(0.0, f64::max);
     let name = format!("start of a follower with {users} users to /readyz 200, while the others take writes");
     let cpu_ms = median(cpu_times, |each| *each)?;
-    let row = ResultRow::new(name, median(starts, |each| *each)?, "ms").with_bottleneck(format!("own work {cpu_ms:.0} ms of cpu"));
-    report
-        .add(row.with_note(format!("slowest of {RESTARTS}: {slowest:.0} ms; {created} users were created meanwhile, none rejected")));
+    let row = ResultRow::new(name, median(starts, |each| *each)?, "ms")
+        .with_bottleneck(format!("own work {cpu_ms:.0} ms of cpu"));
+    report.add(row.with_note(format!(
+        "slowest of {RESTARTS}: {slowest:.0} ms; {created} users were created meanwhile, none rejected"
+    )));
     Ok(())
 }

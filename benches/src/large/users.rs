@@ -3,11 +3,11 @@
 use std::time::{Duration, Instant};
 
 use crate::bottleneck::{CpuMeter, WaitCause};
+use crate::harness::BenchCluster;
 use crate::load;
 use crate::memory::add_memory_row;
 use crate::report::{Report, ResultRow, print_progress};
 use crate::scim::{self, Provisioner};
-use crate::harness::BenchCluster;
 
 /// The user counts at which baseline reads are measured, and at which memory is sampled along the way.
 const BASELINE_USERS: usize = 1_000;
@@ -22,14 +22,24 @@ const SETTLE_TIME: Duration = Duration::from_secs(2);
 async fn create_users(cluster: &BenchCluster, provisioner: &Provisioner, count: usize) -> anyhow::Result<()> {
     let target = provisioner.target(cluster.followers()?, cluster)?;
     while provisioner.created() < count {
-        load::run(&target, CONCURRENT_CREATES, &provisioner.create_workload(PROGRESS_STEP.min(count - provisioner.created()))).await?;
+        load::run(
+            &target,
+            CONCURRENT_CREATES,
+            &provisioner.create_workload(PROGRESS_STEP.min(count - provisioner.created())),
+        )
+        .await?;
         print_progress(&format!("{} users", provisioner.created()));
     }
     Ok(())
 }
 
 /// Runs the benchmarks and adds their rows.
-pub(crate) async fn run(cluster: &BenchCluster, provisioner: &Provisioner, count: usize, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(
+    cluster: &BenchCluster,
+    provisioner: &Provisioner,
+    count: usize,
+    report: &mut Report,
+) -> anyhow::Result<()> {
     create_users(cluster, provisioner, BASELINE_USERS.min(count)).await?;
     scim::measure_reads(cluster, provisioner, report).await?;
     let (before, mut elapsed, meter) = (provisioner.created(), Duration::ZERO, CpuMeter::start());

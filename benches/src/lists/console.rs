@@ -8,10 +8,10 @@ use serde_json::{Value, json};
 use woad_tests::TestUser;
 
 use super::groups::CreatedGroups;
-use super::scenarios::{SAMPLE_SIZE, ListScenario, sample_positions};
+use super::scenarios::{ListScenario, SAMPLE_SIZE, sample_positions};
+use crate::harness::{BenchCluster, open_browser, sign_in};
 use crate::load::LoadTarget;
 use crate::scim::user_name;
-use crate::harness::{BenchCluster, open_browser, sign_in};
 
 /// The number of rows on a page of users.
 const ROWS_PER_PAGE: usize = 50;
@@ -31,7 +31,12 @@ async fn sign_in_with_role(cluster: &BenchCluster, name: &str, mut role: Value) 
 }
 
 /// Returns all console scenarios for this number of users. `busy_user_id` is the ID of the user who is in many groups.
-pub(crate) async fn console_scenarios(cluster: &BenchCluster, users: usize, groups: &CreatedGroups, busy_user_id: &str) -> anyhow::Result<Vec<ListScenario>> {
+pub(crate) async fn console_scenarios(
+    cluster: &BenchCluster,
+    users: usize,
+    groups: &CreatedGroups,
+    busy_user_id: &str,
+) -> anyhow::Result<Vec<ListScenario>> {
     let ids = groups.ids.borrow().clone();
     let administrator = sign_in_with_role(cluster, "administrator", json!({"role": "administrator"})).await?;
     let manager = sign_in_with_role(cluster, "manager", json!({"role": "manager", "of": "own-199"})).await?;
@@ -39,7 +44,8 @@ pub(crate) async fn console_scenarios(cluster: &BenchCluster, users: usize, grou
     let single = |name, path: &str, needle| scenario(name, vec![path.to_owned()], needle);
     let page_after = |position: usize| format!("/people?after={}", user_name(position));
     // Use more searches than a node caches, so that each is a cache miss.
-    let found_once = |page: &str| sample_positions(users).map(|index| format!("{page}?search={}", user_name(index))).collect();
+    let found_once =
+        |page: &str| sample_positions(users).map(|index| format!("{page}?search={}", user_name(index))).collect();
     let short = (1..=2).flat_map(|length| (0..=EMAIL_DOMAIN.len() - length).map(move |index| index..index + length));
     let short = short.filter_map(|part| EMAIL_DOMAIN.get(part)).map(|text| format!("/people?search={text}"));
     let without_matches = (0..SAMPLE_SIZE).map(|index| format!("/people?search=vogt{index}"));

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use http::{Response, StatusCode};
 use serde_json::{Value, json};
 
-use crate::load::{self, RequestSpec, LoadTarget, Workload};
+use crate::load::{self, LoadTarget, RequestSpec, Workload};
 use crate::scim::list_path;
 
 pub(crate) const GROUPS_PATH: &str = "/scim/v2/Groups";
@@ -67,7 +67,9 @@ impl Workload for CreateGroupsWorkload<'_> {
             StatusCode::OK => {
                 let members = resource_ids(&body);
                 let name = members.first().and_then(Value::as_str).unwrap_or_default();
-                self.pending_posts.borrow_mut().insert(worker, create_group_request(&format!("group-{name}"), &members));
+                self.pending_posts
+                    .borrow_mut()
+                    .insert(worker, create_group_request(&format!("group-{name}"), &members));
                 members.len() == MEMBERS_PER_GROUP
             }
             StatusCode::CREATED => {
@@ -91,8 +93,11 @@ impl CreatedGroups {
     /// Adds one user to many new groups with no other members, and returns the user's ID.
     pub(crate) async fn create_busy_user(target: &LoadTarget) -> anyhow::Result<String> {
         let first = target.send(0, &RequestSpec::get(list_path("sortBy=userName&attributes=userName"))).await?;
-        let user = resource_ids(&serde_json::from_slice(first.body())?).into_iter().next().context("there are no users")?;
-        let posts = (0..BUSY_USER_GROUPS).map(|number| create_group_request(&format!("own-{number}"), std::slice::from_ref(&user))).collect();
+        let user =
+            resource_ids(&serde_json::from_slice(first.body())?).into_iter().next().context("there are no users")?;
+        let posts = (0..BUSY_USER_GROUPS)
+            .map(|number| create_group_request(&format!("own-{number}"), std::slice::from_ref(&user)))
+            .collect();
         load::run(target, IN_FLIGHT, &load::OnceWorkload::new(posts, StatusCode::CREATED)).await?;
         Ok(user.as_str().unwrap_or_default().to_owned())
     }

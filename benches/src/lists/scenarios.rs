@@ -1,9 +1,9 @@
 //! The requests for users and groups that are measured with small and large data sets.
 
-use super::groups::{GROUPS_PATH, CreatedGroups};
-use crate::load::{RequestSpec, LoadTarget};
-use crate::scim::{USERS_PATH, requests_by_id, list_path, user_name};
+use super::groups::{CreatedGroups, GROUPS_PATH};
 use crate::harness::url_encode;
+use crate::load::{LoadTarget, RequestSpec};
+use crate::scim::{USERS_PATH, list_path, requests_by_id, user_name};
 
 /// The number of users or groups that are requested in rotation.
 pub(super) const SAMPLE_SIZE: usize = 100;
@@ -46,11 +46,17 @@ fn members_path(group: &str) -> String {
 
 /// Returns all scenarios for this number of users. Their results have the same size as with few users. `busy_user_id` is the ID
 /// of the user who is in many groups.
-pub(crate) async fn scim_scenarios(call: &LoadTarget, users: usize, groups: &CreatedGroups, busy_user_id: &str) -> anyhow::Result<Vec<ListScenario>> {
+pub(crate) async fn scim_scenarios(
+    call: &LoadTarget,
+    users: usize,
+    groups: &CreatedGroups,
+    busy_user_id: &str,
+) -> anyhow::Result<Vec<ListScenario>> {
     let total = "\"totalResults\":";
     let scenario = |name, paths: Vec<String>, needle| ListScenario::new(name, call, paths, needle);
     let single = |name, path: String| scenario(name, vec![path], total);
-    let names = || sample_positions(users).map(user_name).map(|name| filter_path(&format!("userName eq \"{name}\""))).collect();
+    let names =
+        || sample_positions(users).map(user_name).map(|name| filter_path(&format!("userName eq \"{name}\""))).collect();
     let by_name = scenario("`userName eq`", names(), "\"totalResults\":1");
     let ids = groups.ids.borrow().clone();
     let sampled_ids = || sample_positions(ids.len()).filter_map(|index| ids.get(index));
@@ -58,9 +64,11 @@ pub(crate) async fn scim_scenarios(call: &LoadTarget, users: usize, groups: &Cre
     // Use more searches than a node caches, so that each is a cache miss.
     let one_found = sample_positions(users).map(|number| search_path(&format!("{number:07}"))).collect();
     // Include letters that no ID contains, because this search matches IDs too.
-    let by_name_at_indigo = sample_positions(users).map(|number| format!("/iam/account/search?filter={}", user_name(number)));
+    let by_name_at_indigo =
+        sample_positions(users).map(|number| format!("/iam/account/search?filter={}", user_name(number)));
     let fragments = ["r0000", "er0000", "ser0000", "user0000"];
-    let hundred_found = fragments.iter().flat_map(|text| (0..10).map(move |digit| search_path(&format!("{text}{digit}"))));
+    let hundred_found =
+        fragments.iter().flat_map(|text| (0..10).map(move |digit| search_path(&format!("{text}{digit}"))));
     Ok(vec![
         ListScenario {
             name: "get by id",
@@ -81,7 +89,11 @@ pub(crate) async fn scim_scenarios(call: &LoadTarget, users: usize, groups: &Cre
         scenario("search at `/iam/account/search`", by_name_at_indigo.collect(), "\"totalResults\":1,"),
         scenario("search that finds a hundred", hundred_found.collect(), "\"totalResults\":100,"),
         single("search that finds everybody", search_path("user")),
-        scenario("page of a group's members", sampled_ids().map(|id| members_path(id)).collect(), "\"totalResults\":100,"),
+        scenario(
+            "page of a group's members",
+            sampled_ids().map(|id| members_path(id)).collect(),
+            "\"totalResults\":100,",
+        ),
         scenario("the same at `/scim/Groups/{id}/members`", indigo_members, "\"totalResults\":100,"),
         single("groups, first page", format!("{GROUPS_PATH}?count=100&attributes=displayName")),
         single(

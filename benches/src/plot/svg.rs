@@ -5,7 +5,7 @@ use plotters::coord::Shift;
 use plotters::element::DashedPathElement;
 use plotters::prelude::*;
 
-use super::{LoadCurve, ChartPanel, LoadPoint};
+use super::{ChartPanel, LoadCurve, LoadPoint};
 
 /// The width and height of one panel.
 const PANEL_SIZE: (u32, u32) = (560, 480);
@@ -88,7 +88,8 @@ mod tests {
 
     #[test]
     fn chart_labels_its_axes_curves_and_points() {
-        let rate = |millis| RunStats::from_latencies(&mut [Duration::from_millis(millis)], Duration::from_millis(millis));
+        let rate =
+            |millis| RunStats::from_latencies(&mut [Duration::from_millis(millis)], Duration::from_millis(millis));
         let points = [(1, 2), (16, 5)].map(|(in_flight, millis)| LoadPoint::new(in_flight, &rate(millis))).to_vec();
         let curves = vec![LoadCurve { server: "a < b".to_owned(), points }];
         let svg = render(&[ChartPanel { title: "Tokens".to_owned(), unit: "tokens", curves }]).unwrap();

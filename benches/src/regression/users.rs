@@ -9,11 +9,11 @@ use http::StatusCode;
 use serde_json::json;
 
 use super::EarlierRelease;
-use crate::load::{self, RequestSpec, LoadTarget, OnceWorkload, RunSeries, RepeatWorkload};
-use crate::measure::{READERS, RUNS, RUN_DURATIONS};
+use crate::harness::BenchCluster;
+use crate::load::{self, LoadTarget, OnceWorkload, RepeatWorkload, RequestSpec, RunSeries};
+use crate::measure::{READERS, RUN_DURATIONS, RUNS};
 use crate::report::{Report, ResultRow};
 use crate::scim::{self, Provisioner};
-use crate::harness::BenchCluster;
 
 /// The number of users that exist before the first run, and that each run creates or updates.
 const USER_COUNT: usize = 300;
@@ -64,7 +64,9 @@ impl ScimDriver {
     async fn run(&self, operation: UserOperation) -> anyhow::Result<load::RunStats> {
         let (_, duration) = RUN_DURATIONS;
         match operation {
-            UserOperation::Create => load::run(&self.target, IN_FLIGHT, &self.provisioner.create_workload(USER_COUNT)).await,
+            UserOperation::Create => {
+                load::run(&self.target, IN_FLIGHT, &self.provisioner.create_workload(USER_COUNT)).await
+            }
             UserOperation::Update => load::run(&self.target, IN_FLIGHT, &self.update_workload()).await,
             UserOperation::List => {
                 let page = [RequestSpec::get(scim::list_path("cursor="))];
@@ -88,11 +90,13 @@ pub(super) async fn run(release: EarlierRelease<'_>, dir: &Path, report: &mut Re
             current.add(drivers.0.run(operation).await?);
             before.add(drivers.1.run(operation).await?);
         }
-        report.add(ResultRow::from_series(format!("SCIM: {label}, follower of three"), &current)?.with_earlier_release(
-            release.name,
-            &before,
-            &current,
-        )?);
+        report.add(
+            ResultRow::from_series(format!("SCIM: {label}, follower of three"), &current)?.with_earlier_release(
+                release.name,
+                &before,
+                &current,
+            )?,
+        );
     }
     ours.processes.stop().await?;
     theirs.processes.stop().await

@@ -41,7 +41,9 @@ async fn handle_connection(stream: TcpStream, tls: &TlsAcceptor, signer: &RsaKey
     let (mut request, mut buffer) = (Vec::new(), [0; 1024]);
     while !request.ends_with(b"</voms>") {
         let count = stream.read(&mut buffer).await?;
-        request.extend_from_slice(buffer.get(..count).filter(|read| !read.is_empty()).context("the request is truncated")?);
+        request.extend_from_slice(
+            buffer.get(..count).filter(|read| !read.is_empty()).context("the request is truncated")?,
+        );
     }
     let mut content = vec![0; CONTENT_BYTES];
     let mut signature = vec![0; signer.public_modulus_len()];

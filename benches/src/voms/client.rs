@@ -38,7 +38,10 @@ impl VomsClient {
     }
 
     /// Creates a client with this certificate and key.
-    pub(super) fn with_certificate(certificate: CertificateDer<'static>, key: PrivateKeyDer<'static>) -> anyhow::Result<Self> {
+    pub(super) fn with_certificate(
+        certificate: CertificateDer<'static>,
+        key: PrivateKeyDer<'static>,
+    ) -> anyhow::Result<Self> {
         let mut roots = RootCertStore::empty();
         roots.add(CertificateDer::from_pem_file(TestVo::test_data_dir().join("pki/ca.cert.pem"))?)?;
         let provider = rustls::crypto::aws_lc_rs::default_provider();

@@ -15,10 +15,10 @@ use woad_tests::{Cluster, TestVo, free_address};
 
 use super::client::VomsClient;
 use super::{CLIENTS, RUN_DURATION, start_vo_cluster};
+use crate::harness::ProcessWrapper;
 use crate::load::RunSeries;
 use crate::measure::RUNS;
 use crate::report::{Report, ResultRow};
-use crate::harness::ProcessWrapper;
 
 /// As many entries as the CRL of a large CA has: about 5 MB.
 const REVOKED_COUNT: u64 = 100_000;

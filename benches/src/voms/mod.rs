@@ -12,15 +12,15 @@ use std::time::{Duration, Instant};
 use anyhow::ensure;
 use serde_json::json;
 use tokio::process::Child;
-use woad_tests::{Cluster, TestUser, Realm, NodeSpec, TestVo, eventually, free_address};
+use woad_tests::{Cluster, NodeSpec, Realm, TestUser, TestVo, eventually, free_address};
 
 use crate::bottleneck;
-use crate::load::{RunStats, RunSeries};
+use crate::harness::ProcessWrapper;
+use crate::load::{RunSeries, RunStats};
 use crate::machine::{self, cpu_time};
 use crate::measure::RUNS;
 use crate::peers;
-use crate::report::{Report, ResultRow, CpuShare, format_duration};
-use crate::harness::ProcessWrapper;
+use crate::report::{CpuShare, Report, ResultRow, format_duration};
 use client::VomsClient;
 
 /// The number of concurrent clients.
@@ -46,8 +46,15 @@ pub(crate) async fn run(dir: &Path, report: &mut Report) -> anyhow::Result<()> {
 }
 
 /// Starts a cluster that serves the VO on these ports, with Alice as a member.
-async fn start_vo_cluster(vo: &TestVo, ports: &[u16], wrapper: ProcessWrapper, dir: &Path) -> anyhow::Result<(Cluster, Realm, TestUser)> {
-    let site = |port: &u16| Ok(NodeSpec { sections: vo.config_sections(*port), wrapper: wrapper.args(), ..NodeSpec::loopback()? });
+async fn start_vo_cluster(
+    vo: &TestVo,
+    ports: &[u16],
+    wrapper: ProcessWrapper,
+    dir: &Path,
+) -> anyhow::Result<(Cluster, Realm, TestUser)> {
+    let site = |port: &u16| {
+        Ok(NodeSpec { sections: vo.config_sections(*port), wrapper: wrapper.args(), ..NodeSpec::loopback()? })
+    };
     let sites = ports.iter().map(site).collect::<anyhow::Result<Vec<_>>>()?;
     let mut cluster = Cluster::start_from_specs(sites, ports.len(), dir).await?;
     cluster.hide_info_logs();
@@ -79,7 +86,8 @@ async fn compare_with_peers(dir: &Path, cpu: Option<usize>, report: &mut Report)
     }
     let placement = if cpu.is_some() { "one node on one core" } else { "one node" };
     let name = format!("VOMS attribute certificates, mutual TLS, {placement}, {CLIENTS} clients");
-    let mut row = ResultRow::from_series(name, &ours)?.with_peer("bare handshake and signature", &signer_runs, &ours)?;
+    let mut row =
+        ResultRow::from_series(name, &ours)?.with_peer("bare handshake and signature", &signer_runs, &ours)?;
     if let Some((mut process, _)) = debian {
         row = row.with_peer("Debian's voms-server with MariaDB", &theirs, &ours)?;
         // The script stops its servers and waits for them, so that their CPU time is attributed to this benchmark.
@@ -114,7 +122,10 @@ async fn start_debian_server(dir: &Path, wrapper: ProcessWrapper) -> anyhow::Res
     let process = peers::start(command.stdin(Stdio::piped()), &dir.join("voms-server.log"))?;
     peers::wait_until_listening(server).await?;
     let client = VomsClient::new()?;
-    eventually("Debian's server responds", STARTUP_TIMEOUT, async || client.request_certificate(server.port()).await.ok()).await?;
+    eventually("Debian's server responds", STARTUP_TIMEOUT, async || {
+        client.request_certificate(server.port()).await.ok()
+    })
+    .await?;
     Ok(Some((process, server.port())))
 }
 
@@ -141,6 +152,10 @@ async fn measure_leader_loss(dir: &Path, report: &mut Report) -> anyhow::Result<
     let rate = RunStats::from_latencies(&mut latencies, start.elapsed());
     let name = "VOMS attribute certificates at a follower while the leader is killed, one client";
     let row = ResultRow::new(name, rate.per_second, "/s").with_percentiles(&rate);
-    report.add(row.with_comparison(&format!("{failed} of {} failed, the longest took {}", rate.requests, format_duration(longest))));
+    report.add(row.with_comparison(&format!(
+        "{failed} of {} failed, the longest took {}",
+        rate.requests,
+        format_duration(longest)
+    )));
     cluster.stop().await
 }

@@ -28,7 +28,7 @@ use anyhow::Context as _;
 use raft_store::{CompactionPolicy, Node, NodeOptions, Watermarks};
 
 use raft_store_core::cluster::JoinOptions;
-use raft_store_core::{TableDescriptor, StoreRequest};
+use raft_store_core::{StoreRequest, TableDescriptor};
 
 use pairs::Pairs;
 use service::KvService;
@@ -61,7 +61,10 @@ fn build_options(dir: &Path, port: u16, flush_delay: Option<Duration>) -> NodeOp
 async fn start_first_member(dir: &Path, options: NodeOptions) -> anyhow::Result<Node> {
     let (node, _) = raft_store::init(options).await?;
     for name in JOIN_TOKEN_FILES {
-        let created = node.control().create_join_token(&StoreRequest::new("bench"), JOIN_TOKEN_LIFETIME, JoinOptions::default()).await;
+        let created = node
+            .control()
+            .create_join_token(&StoreRequest::new("bench"), JOIN_TOKEN_LIFETIME, JoinOptions::default())
+            .await;
         let created = created.map_err(|error| anyhow::anyhow!("{error:?}"))?;
         let temp_file = dir.join("part");
         std::fs::write(&temp_file, &created.token)?;

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 use crate::endpoint::endpoints;
-use crate::optional_fields::fields;
 use crate::object::JsonObject;
+use crate::optional_fields::fields;
 
 /// Client fields, keyed by their INDIGO IAM names.
 pub type ClientFields = Map<String, Value>;

@@ -44,6 +44,9 @@ mod tests {
 
     #[test]
     fn formulas_are_escaped() {
-        assert_eq!(format_row(["a", "Doe, \"Jr\"", "=1+1", "+49", "'=x", ""]), "a,\"Doe, \"\"Jr\"\"\",'=1+1,'+49,''=x,\r\n");
+        assert_eq!(
+            format_row(["a", "Doe, \"Jr\"", "=1+1", "+49", "'=x", ""]),
+            "a,\"Doe, \"\"Jr\"\"\",'=1+1,'+49,''=x,\r\n"
+        );
     }
 }

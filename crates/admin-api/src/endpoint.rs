@@ -85,8 +85,8 @@ macro_rules! endpoints {
             of: std::marker::PhantomData,
         };
     )*};
-    (@need) => { $crate::Body::None };
-    (@need $need:ident) => { $crate::Body::$need };
+    (@need) => { $crate::BodyRequirement::None };
+    (@need $need:ident) => { $crate::BodyRequirement::$need };
 }
 pub(crate) use endpoints;
 

@@ -5,8 +5,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
-use crate::optional_fields::fields;
 use crate::object::JsonObject;
+use crate::optional_fields::fields;
 use crate::user::{Attribute, Label};
 
 /// A group to create.

@@ -7,14 +7,14 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::aup::SetAupRequest;
 use crate::client::ClientFields;
 use crate::endpoint::endpoints;
 use crate::exchange::ExchangePolicy;
 use crate::identity_source::SourceSettingValues;
 use crate::object::JsonObject;
-use crate::scope_policy::ScopePolicyRequest;
-use crate::aup::SetAupRequest;
 use crate::scope::RealmScope;
+use crate::scope_policy::ScopePolicyRequest;
 use crate::secret::Secret;
 use crate::user::{Attribute, Certificate, Label, LinkedAccount, SshKey, UserFields};
 

@@ -4,41 +4,41 @@
 //! OpenAPI document are generated from the endpoints, and `woadctl` calls them, so a field added here is known to all
 //! three.
 
+pub mod aup;
 pub mod authorization;
 pub mod backup;
 pub mod client;
 pub mod cluster;
 pub mod configuration;
 pub mod csv;
+pub mod duration;
+pub mod email_template;
 mod endpoint;
 pub mod erasure;
 pub mod exchange;
-mod optional_fields;
 pub mod group;
 pub mod group_request;
 pub mod identity_source;
 pub mod import;
 pub mod invitation;
-pub mod email_template;
 pub mod lifecycle;
 mod object;
-pub mod user_list;
+mod optional_fields;
 pub mod outbox;
-pub mod scope_policy;
 pub mod realm;
 pub mod registration;
 pub mod role;
-pub mod aup;
 pub mod scope;
+pub mod scope_policy;
 mod secret;
 pub mod settings;
 mod shell;
-pub mod duration;
 pub mod user;
+pub mod user_list;
 pub mod voms;
 
-pub use endpoint::{BodyRequirement, Endpoint, Method, EmptyBody};
-pub use optional_fields::given;
+pub use endpoint::{BodyRequirement, EmptyBody, Endpoint, Method};
 pub use object::JsonObject;
+pub use optional_fields::deserialize_non_null;
 pub use secret::Secret;
 pub use shell::ShellVariable;

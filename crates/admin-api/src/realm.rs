@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::endpoint::endpoints;
-use crate::optional_fields::given;
 use crate::object::JsonObject;
+use crate::optional_fields::deserialize_non_null;
 use crate::secret::Secret;
 
 /// Realm settings, keyed by their names in `woad_settings::REALM_SETTINGS`.
@@ -40,16 +40,16 @@ pub struct CreateRealmRequest<S = RealmSettingValues> {
 #[schemars(rename = "UpdateRealm")]
 pub struct UpdateRealmRequest<S = RealmSettingValues> {
     /// The realm's display name.
-    #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "deserialize_non_null", skip_serializing_if = "Option::is_none")]
     pub display_name: Option<String>,
     /// All host names that the realm is served on, including the issuer's host.
-    #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "deserialize_non_null", skip_serializing_if = "Option::is_none")]
     pub hosts: Option<Vec<String>>,
     /// The logo, as a PNG image in base64 (RFC 4648 §4). An empty string removes it.
-    #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "deserialize_non_null", skip_serializing_if = "Option::is_none")]
     pub logo_png: Option<String>,
     /// The realm's settings.
-    #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "deserialize_non_null", skip_serializing_if = "Option::is_none")]
     pub settings: Option<JsonObject<S>>,
 }
 

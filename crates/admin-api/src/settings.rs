@@ -4,8 +4,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
-use crate::optional_fields::fields;
 use crate::object::JsonObject;
+use crate::optional_fields::fields;
 
 fields! {
     /// The schedule and target of backups. Omitted fields are left unchanged; null resets a field to its default.

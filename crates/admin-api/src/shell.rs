@@ -30,7 +30,6 @@ variables! {
     Url1 "WOAD_URL_1"
     Url2 "WOAD_URL_2"
     Url3 "WOAD_URL_3"
-    #[schemars(rename = "Authority")]
     Ca "WOAD_CA"
     Realm "WOAD_REALM"
     ClientId "WOAD_CLIENT_ID"
@@ -45,12 +44,10 @@ variables! {
     AdminPassword "WOAD_ADMIN_PASSWORD"
     ConsoleUrl "WOAD_CONSOLE_URL"
     Bundle "WOAD_BUNDLE"
-    #[schemars(rename = "Folder")]
     Dir "WOAD_DIR"
     VomsHost "WOAD_VOMS_HOST"
     VomsPort "WOAD_VOMS_PORT"
     VomsVo "WOAD_VOMS_VO"
-    #[schemars(rename = "VomsFolder")]
     VomsDir "WOAD_VOMS_DIR"
     Pid1 "WOAD_PID_1"
     Pid2 "WOAD_PID_2"

@@ -4,8 +4,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
-use crate::optional_fields::fields;
 use crate::object::JsonObject;
+use crate::optional_fields::fields;
 use crate::secret::Secret;
 
 /// Declares the component types of a user record. Omitted fields are empty.

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::Secret;
 use crate::endpoint::endpoints;
-use crate::optional_fields::fields;
 use crate::object::JsonObject;
+use crate::optional_fields::fields;
 
 fields! {
     /// The settings of a VO. Omitted settings are left unchanged, or have their defaults in a new VO.

@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
+use crate::address::{IpNetwork, SourceAddress};
 use crate::connection_table::{ConnectionState, ConnectionTable};
 use crate::metrics::ConnectionMetrics;
-use crate::address::{IpNetwork, SourceAddress};
 
 /// Maximum number of evicted connections that may still be open when a listener accepts the next one. An evicted
 /// connection closes only when its task next runs, so on a busy machine a listener that did not wait could exceed its
@@ -127,7 +127,14 @@ impl ConnectionLimiter {
         drop(state);
         self.metrics.open.inc();
         let accepted_at = Instant::now();
-        Ok(ConnectionSlot { limiter: Arc::clone(self), id: admission.id, source, eviction, accepted_at, requests: Arc::default() })
+        Ok(ConnectionSlot {
+            limiter: Arc::clone(self),
+            id: admission.id,
+            source,
+            eviction,
+            accepted_at,
+            requests: Arc::default(),
+        })
     }
 
     fn set_state(&self, id: u64, activity: ConnectionState) {
@@ -222,7 +229,12 @@ impl ConnectionSlot {
         let number = requests.last_number;
         requests.in_flight.insert(number, Instant::now());
         drop(requests);
-        InFlightRequest { limiter: Arc::clone(&self.limiter), id: self.id, number, requests: Arc::clone(&self.requests) }
+        InFlightRequest {
+            limiter: Arc::clone(&self.limiter),
+            id: self.id,
+            number,
+            requests: Arc::clone(&self.requests),
+        }
     }
 
     /// Returns whether the connection has been open for at least `duration` without sending a request.
@@ -276,7 +288,11 @@ mod tests {
 
     fn new_limiter(total: usize, per_source: usize, fresh: usize) -> Arc<ConnectionLimiter> {
         let exempt: [IpNetwork; 1] = ["10.9.0.0/16".parse().unwrap()];
-        ConnectionLimiter::new(ConnectionCaps { total, per_source, fresh }, exempt, ConnectionMetrics::new("test").unwrap())
+        ConnectionLimiter::new(
+            ConnectionCaps { total, per_source, fresh },
+            exempt,
+            ConnectionMetrics::new("test").unwrap(),
+        )
     }
 
     #[expect(clippy::unnecessary_wraps, reason = "what a place is asked for")]
@@ -334,7 +350,8 @@ mod tests {
     #[tokio::test]
     async fn accept_waits_while_many_evicted_connections_are_still_open() {
         let limiter = new_limiter(100, 100, 4);
-        let mut slots: Vec<ConnectionSlot> = (0..4 + MAX_CLOSING).map(|_| limiter.acquire(test_ip(1)).unwrap()).collect();
+        let mut slots: Vec<ConnectionSlot> =
+            (0..4 + MAX_CLOSING).map(|_| limiter.acquire(test_ip(1)).unwrap()).collect();
         let mut accepted = std::pin::pin!(limiter.accept(async {}));
         let mut context = std::task::Context::from_waker(std::task::Waker::noop());
         assert!(accepted.as_mut().poll(&mut context).is_pending());

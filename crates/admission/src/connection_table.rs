@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 
-use crate::connection_limiter::{ConnectionCaps, AdmissionError};
 use crate::address::SourceAddress;
+use crate::connection_limiter::{AdmissionError, ConnectionCaps};
 
 /// The number of recently authenticated sources that are remembered.
 const MAX_AUTHENTICATED_SOURCES: usize = 64;
@@ -71,7 +71,12 @@ impl ConnectionTable {
     }
 
     /// Admits a connection, evicting another one if there is no room.
-    pub(crate) fn admit(&mut self, source: SourceAddress, privileged: bool, caps: &ConnectionCaps) -> Result<Admission, AdmissionError> {
+    pub(crate) fn admit(
+        &mut self,
+        source: SourceAddress,
+        privileged: bool,
+        caps: &ConnectionCaps,
+    ) -> Result<Admission, AdmissionError> {
         let group = self.by_source.get(&source);
         let source_total = group.map_or(0, |group| group.total);
         let evicted = if !privileged && source_total >= caps.per_source {

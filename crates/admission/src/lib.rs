@@ -4,15 +4,19 @@
 //! one; the owner of that connection closes it. A [`Throttle`] counts failed authentications by source address and by
 //! the account or client they targeted. [`RateLimiter`] counts the requests of admitted callers.
 
+mod address;
 mod connection_limiter;
 mod connection_table;
 mod metrics;
 mod rate_limiter;
-mod address;
 mod throttle;
 
-pub use connection_limiter::{ConnectionCaps, ConnectionLimiter, MAX_CLOSING, ConnectionSlot, AdmissionError, InFlightRequest};
+pub use address::{IpNetwork, SourceAddress};
+pub use connection_limiter::{
+    AdmissionError, ConnectionCaps, ConnectionLimiter, ConnectionSlot, InFlightRequest, MAX_CLOSING,
+};
 pub use metrics::ConnectionMetrics;
 pub use rate_limiter::{MAX_RATE_KEYS, RateKey, RateLimiter};
-pub use address::{IpNetwork, SourceAddress};
-pub use throttle::{CredentialHash, MAX_CREDENTIALS, MAX_SOURCES, PrincipalHash, Throttle, ThrottleLimits, ThrottledError};
+pub use throttle::{
+    CredentialHash, MAX_CREDENTIALS, MAX_SOURCES, PrincipalHash, Throttle, ThrottleLimits, ThrottledError,
+};

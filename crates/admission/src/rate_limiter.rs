@@ -50,8 +50,11 @@ struct KeyUsage {
 impl KeyUsage {
     /// Returns the cluster-wide totals for this minute and for the previous one.
     fn totals(&self, minute: u64) -> (u64, u64) {
-        let counts = self.remote.iter().map(|(_, counts)| counts).chain([&self.local]).map(|counts| counts.advance_to(minute));
-        counts.fold((0, 0), |(now, previous), counts_at_node| (now + u64::from(counts_at_node.current), previous + u64::from(counts_at_node.previous)))
+        let counts =
+            self.remote.iter().map(|(_, counts)| counts).chain([&self.local]).map(|counts| counts.advance_to(minute));
+        counts.fold((0, 0), |(now, previous), counts_at_node| {
+            (now + u64::from(counts_at_node.current), previous + u64::from(counts_at_node.previous))
+        })
     }
 
     /// Returns how long it takes until one more request is within the limit.
@@ -66,8 +69,11 @@ impl KeyUsage {
         let room = limit - 1;
         let later =
             |count: u64, room: u64| MINUTE_MS - (room * MINUTE_MS).checked_div(count).unwrap_or(0).min(MINUTE_MS);
-        let wait =
-            if now <= room { later(previous, room - now).saturating_sub(ms) } else { MINUTE_MS - ms + later(now, room) };
+        let wait = if now <= room {
+            later(previous, room - now).saturating_sub(ms)
+        } else {
+            MINUTE_MS - ms + later(now, room)
+        };
         Some(Duration::from_millis(wait.max(1)))
     }
 }
@@ -142,11 +148,14 @@ impl RateLimiter {
         counted.retain(|(_, counts)| (counts.current, counts.previous) != (0, 0));
         counted.sort_unstable_by_key(|(key, counts)| (std::cmp::Reverse(counts.current.max(counts.previous)), *key));
         counted.truncate(MAX_SHARED_KEYS);
-        counted.into_iter().fold(String::new(), |mut text, (RateKey(key), MinuteCounts { minute, current: now, previous })| {
-            // Writing to a `String` cannot fail.
-            let _ = writeln!(text, "{key:x} {minute} {now} {previous}");
-            text
-        })
+        counted.into_iter().fold(
+            String::new(),
+            |mut text, (RateKey(key), MinuteCounts { minute, current: now, previous })| {
+                // Writing to a `String` cannot fail.
+                let _ = writeln!(text, "{key:x} {minute} {now} {previous}");
+                text
+            },
+        )
     }
 
     /// Merges the counts of another node. Keys that this node does not track itself are ignored, because it has no use
@@ -202,9 +211,11 @@ mod tests {
                     next_news = ms + 500;
                     let exported = nodes.each_ref().map(|node| node.export_counts_at(at(first + ms)));
                     for (counts_at_node, node) in nodes.iter().enumerate() {
-                        exported.iter().enumerate().filter(|(other, _)| *other != counts_at_node).for_each(|(other, exported)| {
-                            node.merge_counts(u64::try_from(other).unwrap(), exported);
-                        });
+                        exported.iter().enumerate().filter(|(other, _)| *other != counts_at_node).for_each(
+                            |(other, exported)| {
+                                node.merge_counts(u64::try_from(other).unwrap(), exported);
+                            },
+                        );
                     }
                 }
                 let node = &nodes[usize::try_from(number % 3).unwrap()];

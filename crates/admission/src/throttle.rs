@@ -92,19 +92,34 @@ impl Throttle {
     ///
     /// # Errors
     /// See [`ThrottledError`].
-    pub fn admit(&self, source: SourceAddress, principal: PrincipalHash, credential: CredentialHash) -> Result<(), ThrottledError> {
+    pub fn admit(
+        &self,
+        source: SourceAddress,
+        principal: PrincipalHash,
+        credential: CredentialHash,
+    ) -> Result<(), ThrottledError> {
         self.admit_at(source, principal, credential, Instant::now())
     }
 
-    fn admit_at(&self, source: SourceAddress, principal: PrincipalHash, credential: CredentialHash, now: Instant) -> Result<(), ThrottledError> {
+    fn admit_at(
+        &self,
+        source: SourceAddress,
+        principal: PrincipalHash,
+        credential: CredentialHash,
+        now: Instant,
+    ) -> Result<(), ThrottledError> {
         let max_weight = u64::from(self.limits.burst) * FAILURE_WEIGHT;
         if self.limits.burst == 0 {
             return Ok(());
         }
         let over = {
             let failures = self.failures.lock();
-            let weight = |bucket_key| failures.get(&(source, bucket_key)).map_or(0, |failures| self.remaining_weight(failures, now));
-            [(weight(Some(principal)), false), (weight(None), true)].into_iter().find(|(weight, _)| weight + FAILURE_WEIGHT > max_weight)
+            let weight = |bucket_key| {
+                failures.get(&(source, bucket_key)).map_or(0, |failures| self.remaining_weight(failures, now))
+            };
+            [(weight(Some(principal)), false), (weight(None), true)]
+                .into_iter()
+                .find(|(weight, _)| weight + FAILURE_WEIGHT > max_weight)
         };
         let Some((weight, unknown_principals_only)) = over else { return Ok(()) };
         let valid = self.valid_credentials.lock();
@@ -112,8 +127,8 @@ impl Throttle {
             return Ok(());
         }
         let rate = u64::from(self.limits.per_minute).max(1);
-        let retry_after =
-            Duration::from_millis((weight + FAILURE_WEIGHT).saturating_sub(max_weight).div_ceil(rate)).max(Duration::from_secs(1));
+        let retry_after = Duration::from_millis((weight + FAILURE_WEIGHT).saturating_sub(max_weight).div_ceil(rate))
+            .max(Duration::from_secs(1));
         Err(ThrottledError { retry_after, unknown_principals_only })
     }
 
@@ -210,7 +225,8 @@ mod tests {
     #[test]
     fn recently_valid_credential_is_not_throttled_by_guesses_from_its_address() {
         let (throttle, start) = (new_throttle(), Instant::now());
-        let (here, elsewhere, principal) = (SourceAddress::V6(1), SourceAddress::V6(2), throttle.hash_principal(b"robot"));
+        let (here, elsewhere, principal) =
+            (SourceAddress::V6(1), SourceAddress::V6(2), throttle.hash_principal(b"robot"));
         let (good, new) = (throttle.hash_credential(b"robot", b"secret"), throttle.hash_credential(b"robot", b"guess"));
         throttle.record_success_at(here, good, start);
         for _ in 0..1_000 {
@@ -219,7 +235,10 @@ mod tests {
         }
         assert!(throttle.admit_at(here, principal, good, start).is_ok());
         assert!(throttle.admit_at(here, principal, new, start).is_err());
-        assert!(throttle.admit_at(elsewhere, principal, good, start).is_err(), "right somewhere else is not right here");
+        assert!(
+            throttle.admit_at(elsewhere, principal, good, start).is_err(),
+            "right somewhere else is not right here"
+        );
         let later = start + CREDENTIAL_TTL;
         throttle.record_success_at(elsewhere, new, later);
         throttle.record_failure_at(here, None, later);

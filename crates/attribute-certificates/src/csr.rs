@@ -1,7 +1,9 @@
 //! Certificate signing requests (PKCS #10, RFC 2986), used to order a signer's certificate from a CA.
 
-use crate::der::{CONTEXT_0, INTEGER, RSA_KEY, RSA_SHA256, SET, bit_string, element, id, object_id, octet_string, sequence};
-use crate::{SigningKeyError, X500Name, SigningKey, to_pem};
+use crate::der::{
+    CONTEXT_0, INTEGER, RSA_KEY, RSA_SHA256, SET, bit_string, element, id, object_id, octet_string, sequence,
+};
+use crate::{SigningKey, SigningKeyError, X500Name, to_pem};
 
 /// A `GeneralName` that is a DNS name.
 const DNS_NAME: u8 = 0x82;

@@ -5,12 +5,12 @@
 //! [`format_vomses_line`] generate those files.
 
 mod content;
+mod csr;
 mod der;
 mod name;
+mod parse;
 mod pem;
 mod proxy;
-mod parse;
-mod csr;
 mod signer;
 mod site_files;
 mod verify;
@@ -18,9 +18,12 @@ mod verify;
 pub use content::{AttributeCertificateContent, GenericAttribute, SerialNumber};
 pub use der::DerError;
 pub use name::{InvalidNameError, X500Name};
-pub use pem::to_pem;
-pub use proxy::{ProxySignatureAlgorithm, ProxyCertificate, ProxyCertificateError};
 pub use parse::{AttributeCertificate, CertificateExtension, parse_proxy_extension};
-pub use signer::{IssuanceError, IssuedAttributeCertificate, SigningKeyError, AttributeCertificateSigner, SignerError, SignerWarning, SigningKey, parse_pem_certificates};
+pub use pem::to_pem;
+pub use proxy::{ProxyCertificate, ProxyCertificateError, ProxySignatureAlgorithm};
+pub use signer::{
+    AttributeCertificateSigner, IssuanceError, IssuedAttributeCertificate, SignerError, SignerWarning, SigningKey,
+    SigningKeyError, parse_pem_certificates,
+};
 pub use site_files::{format_lsc, format_vomses_line};
-pub use verify::{VomsLibrary, SiteContext, SiteVerificationError};
+pub use verify::{SiteContext, SiteVerificationError, VomsLibrary};

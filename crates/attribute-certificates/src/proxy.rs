@@ -7,7 +7,7 @@ use crate::der::{
     BIT_STRING, BOOLEAN, CONTEXT_0, CONTEXT_3, INTEGER, RSA_KEY, RSA_SHA256, bit_string, certificate_time, element, id,
     object_id, octet_string, sequence,
 };
-use crate::{SigningKeyError, DerError, X500Name, SerialNumber, SigningKey};
+use crate::{DerError, SerialNumber, SigningKey, SigningKeyError, X500Name};
 
 /// An unsigned proxy certificate.
 #[derive(Clone, Copy, Debug)]

@@ -12,7 +12,6 @@
 //! all of it back, and [`open_part`] returns its plaintext.
 
 mod age;
-mod recovery_bundle;
 mod catalogue;
 mod hash;
 mod key;
@@ -22,6 +21,7 @@ mod name;
 mod packer;
 mod part;
 mod prune;
+mod recovery_bundle;
 mod segment;
 mod signed_document;
 pub mod stream;
@@ -30,17 +30,21 @@ mod upload;
 mod verify;
 
 pub use age::{AgeError, AgeRecipient, AgeRecipientError};
-pub use recovery_bundle::BundleError;
-pub use catalogue::{Backup, BackupCatalogue, SegmentChain, DamagedBackup, LogGap, IncompleteUpload, IncarnationBackups, LogSegment};
+pub use catalogue::{
+    Backup, BackupCatalogue, DamagedBackup, IncarnationBackups, IncompleteUpload, LogGap, LogSegment, SegmentChain,
+};
 pub use hash::Sha256;
-pub use key::{BackupKey, CryptoError, BackupKeyRing};
-pub use manifest::{BackupMetadata, BackupManifest, BackupPart, VerifiedManifest};
-pub use packer::{BackupObject, PackError, BackupPacker};
+pub use key::{BackupKey, BackupKeyRing, CryptoError};
+pub use manifest::{BackupManifest, BackupMetadata, BackupPart, VerifiedManifest};
+pub use packer::{BackupObject, BackupPacker, PackError};
 pub use part::{PartError, PartReader, open_part};
-pub use prune::{PruneEntry, RetentionPolicy, PruneReport, prune};
-pub use segment::{SegmentMetadata, SegmentError, SegmentHeader, open_segment, pack_segment};
+pub use prune::{PruneEntry, PruneReport, RetentionPolicy, prune};
+pub use recovery_bundle::BundleError;
+pub use segment::{SegmentError, SegmentHeader, SegmentMetadata, open_segment, pack_segment};
 pub use signed_document::SignedDocumentError;
-pub use target::{TargetAddress, TargetAddressError, CredentialsFile, CredentialsError, BackupTarget, TargetError, TargetErrorKind};
+pub use target::{
+    BackupTarget, CredentialsError, CredentialsFile, TargetAddress, TargetAddressError, TargetError, TargetErrorKind,
+};
 pub use upload::{BackupUpload, UploadError};
 pub use verify::{VerifyError, verify};
 

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, HashMap};
 
 use futures::{FutureExt as _, StreamExt as _, stream};
 
-use crate::catalogue::{Backup, BackupCatalogue, DamagedBackup, IncompleteUpload, IncarnationBackups, LogSegment};
+use crate::catalogue::{Backup, BackupCatalogue, DamagedBackup, IncarnationBackups, IncompleteUpload, LogSegment};
 use crate::manifest::BackupManifest;
 use crate::name::{BackupName, SegmentName, is_valid_component};
 use crate::signed_document::SignedDocumentError;
-use crate::target::{MARKER_NAME, StoredObject, BackupTarget, TargetError};
+use crate::target::{BackupTarget, MARKER_NAME, StoredObject, TargetError};
 
 /// Maximum size of a manifest, enough for about fifty thousand parts.
 const MAX_MANIFEST_BYTES: u64 = 16 * 1024 * 1024;
@@ -38,7 +38,9 @@ impl BackupTarget {
         for object in self.list(prefix).await?.into_iter().filter(|object| object.name != MARKER_NAME) {
             let path_segments: Vec<&str> = object.name.split('/').collect();
             match path_segments.as_slice() {
-                [cluster, "full", backup, part] if is_valid_component(cluster) && BackupName::parse(backup).is_some() => {
+                [cluster, "full", backup, part]
+                    if is_valid_component(cluster) && BackupName::parse(backup).is_some() =>
+                {
                     let incarnation = incarnations.entry((*cluster).to_owned()).or_default();
                     let part = (*part).to_owned();
                     incarnation.backups.entry((*backup).to_owned()).or_default().insert(part, object);
@@ -56,7 +58,11 @@ impl BackupTarget {
         Ok(read)
     }
 
-    async fn read_incarnation(&self, cluster: String, found: IncarnationObjects) -> Result<IncarnationBackups, TargetError> {
+    async fn read_incarnation(
+        &self,
+        cluster: String,
+        found: IncarnationObjects,
+    ) -> Result<IncarnationBackups, TargetError> {
         let objects =
             found.log.iter().map(|(_, object)| object).chain(found.backups.values().flat_map(HashMap::values));
         let modified_ms = objects.map(|object| object.modified_ms).max().unwrap_or_default();
@@ -65,17 +71,27 @@ impl BackupTarget {
             match SegmentName::parse(&name) {
                 Some(SegmentName { last_ms, first_index, last_index }) => {
                     let (cluster, sealed_bytes) = (incarnation.cluster.clone(), object.bytes);
-                    incarnation.segments.push(LogSegment { cluster, name, first_index, last_index, last_ms, sealed_bytes });
+                    incarnation.segments.push(LogSegment {
+                        cluster,
+                        name,
+                        first_index,
+                        last_index,
+                        last_ms,
+                        sealed_bytes,
+                    });
                 }
                 None => incarnation.incomplete.push(IncompleteUpload::new(name, vec![object])),
             }
         }
-        incarnation.segments
+        incarnation
+            .segments
             .sort_by(|a, b| (a.first_index, a.last_index, &a.name).cmp(&(b.first_index, b.last_index, &b.name)));
 
         let (complete, interrupted): (Vec<_>, Vec<_>) =
             found.backups.into_iter().partition(|(_, objects)| objects.contains_key("manifest"));
-        incarnation.incomplete.extend(interrupted.into_iter().map(|(name, objects)| IncompleteUpload::new(name, objects.into_values())));
+        incarnation
+            .incomplete
+            .extend(interrupted.into_iter().map(|(name, objects)| IncompleteUpload::new(name, objects.into_values())));
         let cluster = &incarnation.cluster;
         let manifests = complete.into_iter().map(|(name, objects)| {
             let read = async move {
@@ -90,7 +106,9 @@ impl BackupTarget {
         while let Some((name, objects, read)) = manifests.next().await {
             let backup = match read {
                 Ok(bytes) => BackupManifest::parse(&bytes).map_err(|error| match error {
-                    SignedDocumentError::NewerFormat { .. } => BackupProblem::NewerVersion(format!("its manifest {error}")),
+                    SignedDocumentError::NewerFormat { .. } => {
+                        BackupProblem::NewerVersion(format!("its manifest {error}"))
+                    }
                     other => BackupProblem::Corrupt(format!("its manifest {other}")),
                 }),
                 Err(TargetError { kind, .. }) => {
@@ -99,7 +117,8 @@ impl BackupTarget {
                     Err(BackupProblem::Unreadable(format!("its manifest cannot be read: {kind}")))
                 }
             };
-            let complete = |manifest| check_completeness(cluster, &name, &objects, manifest).map_err(BackupProblem::Corrupt);
+            let complete =
+                |manifest| check_completeness(cluster, &name, &objects, manifest).map_err(BackupProblem::Corrupt);
             match backup.and_then(complete) {
                 Ok(backup) => incarnation.backups.push(backup),
                 Err(problem) => {

@@ -6,7 +6,8 @@ use time::macros::format_description;
 use time::{OffsetDateTime, PrimitiveDateTime};
 
 /// The timestamp format. It has no colons, which some file systems reject.
-const TIMESTAMP_FORMAT: &[BorrowedFormatItem<'_>] = format_description!("[year]-[month]-[day]T[hour]-[minute]-[second]Z");
+const TIMESTAMP_FORMAT: &[BorrowedFormatItem<'_>] =
+    format_description!("[year]-[month]-[day]T[hour]-[minute]-[second]Z");
 /// Maximum length of a cluster ID or a section name.
 const MAX_COMPONENT_LEN: usize = 64;
 
@@ -126,6 +127,12 @@ mod tests {
             assert_eq!(BackupName::parse(text), None, "{text}");
         }
         assert_eq!(SegmentName::parse("2026-12-18T10-00-04Z-9-8-abcdefgh"), None);
-        assert!(is_valid_component("0b1c-state") && !is_valid_component("") && !is_valid_component("-a") && !is_valid_component("..") && !is_valid_component("a/b"));
+        assert!(
+            is_valid_component("0b1c-state")
+                && !is_valid_component("")
+                && !is_valid_component("-a")
+                && !is_valid_component("..")
+                && !is_valid_component("a/b")
+        );
     }
 }

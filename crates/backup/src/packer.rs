@@ -8,11 +8,11 @@ use bytes::Bytes;
 use crate::MAX_PLAINTEXT_BYTES;
 use crate::age::AgeRecipient;
 use crate::hash::Sha256;
-use crate::key::{BackupKey, CryptoError, BackupKeyRing};
-use crate::manifest::{BackupMetadata, BackupManifest, BackupPart};
+use crate::key::{BackupKey, BackupKeyRing, CryptoError};
+use crate::manifest::{BackupManifest, BackupMetadata, BackupPart};
 use crate::name::{BackupName, is_valid_component};
 use crate::part::PartSealer;
-use crate::signed_document::{self, FORMAT_VERSION, DocumentKind};
+use crate::signed_document::{self, DocumentKind, FORMAT_VERSION};
 
 /// The sealed size at which a part is closed: small enough to hold in memory and to upload to an object store in one
 /// request.
@@ -125,7 +125,9 @@ impl BackupPacker {
             return Err(PackError::InputTooLarge(size));
         }
         let fits = |open: &OpenPart| {
-            open.section == section && open.sealer.sealed_len() < TARGET_PART_BYTES && open.plain_bytes.saturating_add(size) <= MAX_PLAINTEXT_BYTES
+            open.section == section
+                && open.sealer.sealed_len() < TARGET_PART_BYTES
+                && open.plain_bytes.saturating_add(size) <= MAX_PLAINTEXT_BYTES
         };
         let finished = if self.open_part.as_ref().is_some_and(fits) { None } else { self.close_part()? };
         let open = match &mut self.open_part {
@@ -135,7 +137,11 @@ impl BackupPacker {
                 if !is_valid_component(section) || section.len() > 50 {
                     return Err(PackError::InvalidSectionName(section.to_owned()));
                 }
-                none.insert(OpenPart { section: section.to_owned(), plain_bytes: 0, sealer: PartSealer::new(&self.recipients)? })
+                none.insert(OpenPart {
+                    section: section.to_owned(),
+                    plain_bytes: 0,
+                    sealer: PartSealer::new(&self.recipients)?,
+                })
             }
         };
         open.sealer.write(plain)?;
@@ -157,7 +163,9 @@ impl BackupPacker {
     }
 
     fn close_part(&mut self) -> Result<Option<BackupObject>, PackError> {
-        let Some(OpenPart { section, plain_bytes: plain, sealer }) = mem::take(&mut self.open_part) else { return Ok(None) };
+        let Some(OpenPart { section, plain_bytes: plain, sealer }) = mem::take(&mut self.open_part) else {
+            return Ok(None);
+        };
         let bytes = sealer.finish()?;
         let number = self.manifest.parts.iter().filter(|part| part.section == section).count() + 1;
         let part = BackupPart {

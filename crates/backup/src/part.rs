@@ -5,7 +5,7 @@ use std::io::{self, BufReader, Read};
 use bytes::Bytes;
 use bytes::buf::{Buf as _, Reader};
 
-use crate::age::{AgeError, Decryptor, Encryptor, AgeRecipient};
+use crate::age::{AgeError, AgeRecipient, Decryptor, Encryptor};
 use crate::hash::Sha256;
 use crate::key::{BackupKey, BackupKeyRing};
 use crate::manifest::BackupPart;
@@ -105,7 +105,11 @@ impl Read for PartReader {
         }
         let invalid_data = |message| Err(io::Error::new(io::ErrorKind::InvalidData, message));
         if self.remaining == 0 {
-            return if self.decoder.read(&mut [0])? == 0 { Ok(0) } else { invalid_data("it is larger than the manifest specifies") };
+            return if self.decoder.read(&mut [0])? == 0 {
+                Ok(0)
+            } else {
+                invalid_data("it is larger than the manifest specifies")
+            };
         }
         let count = self.decoder.by_ref().take(self.remaining).read(buf)?;
         self.remaining -= count as u64;

@@ -6,7 +6,7 @@ use base64::prelude::BASE64_STANDARD;
 use serde::Deserialize;
 use zeroize::{Zeroize as _, Zeroizing};
 
-use crate::key::{BackupKey, CryptoError, BackupKeyRing};
+use crate::key::{BackupKey, BackupKeyRing, CryptoError};
 
 /// Separates backup keys from other keys that are derived from a cluster key.
 const DERIVATION_LABEL: &[u8] = b"woad backup\0";
@@ -54,7 +54,8 @@ impl BackupKeyRing {
     pub fn from_bundle(text: &str) -> Result<Self, BundleError> {
         let bundle: RecoveryBundleKeys =
             serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| BundleError::Malformed)?;
-        let earlier = bundle.earlier_cluster_keys.iter().map(|text| derive_backup_key(text)).collect::<Result<_, _>>()?;
+        let earlier =
+            bundle.earlier_cluster_keys.iter().map(|text| derive_backup_key(text)).collect::<Result<_, _>>()?;
         Ok(Self { current: derive_backup_key(&bundle.cluster_key)?, previous: earlier })
     }
 }

@@ -13,7 +13,7 @@ use crate::key::BackupKeyRing;
 use crate::name::{SegmentName, is_valid_component};
 use crate::packer::{BackupObject, PackError, collect_recipients};
 use crate::part::{PartError, PartReader, PartSealer, verify_size_and_hash};
-use crate::signed_document::{self, FORMAT_VERSION, DocumentKind, SignedDocumentError};
+use crate::signed_document::{self, DocumentKind, FORMAT_VERSION, SignedDocumentError};
 
 /// Identifies the entries in a segment and the node that shipped it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,7 +105,8 @@ pub fn pack_segment(
     if plain.is_empty() || first_index > last_index {
         return Err(PackError::Empty);
     }
-    let name = SegmentName { last_ms, first_index, last_index }.format(random).ok_or(PackError::TimeOutOfRange(last_ms))?;
+    let name =
+        SegmentName { last_ms, first_index, last_index }.format(random).ok_or(PackError::TimeOutOfRange(last_ms))?;
     let key = &keys.current;
     let recipients = collect_recipients(key, recipients)?;
     let mut sealer = PartSealer::new(&recipients)?;
@@ -130,7 +131,11 @@ pub fn pack_segment(
 ///
 /// # Errors
 /// When the segment was modified, is encrypted for other keys, or does not match its name.
-pub fn open_segment(keys: &BackupKeyRing, segment: &LogSegment, bytes: &Bytes) -> Result<(SegmentHeader, Vec<u8>), SegmentError> {
+pub fn open_segment(
+    keys: &BackupKeyRing,
+    segment: &LogSegment,
+    bytes: &Bytes,
+) -> Result<(SegmentHeader, Vec<u8>), SegmentError> {
     let (header, signature, body) = signed_document::read::<SegmentHeader>(DocumentKind::Segment, bytes)?;
     signature.verify(keys)?;
     let SegmentMetadata { cluster, first_index, last_index, .. } = &header.about;

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::key::{BackupKey, CryptoError, BackupKeyRing};
+use crate::key::{BackupKey, BackupKeyRing, CryptoError};
 
 /// The format version that is written, and the newest that can be read.
 pub(crate) const FORMAT_VERSION: u32 = 1;
@@ -91,7 +91,10 @@ pub(crate) fn write(kind: DocumentKind, value: &impl Serialize, key: &BackupKey)
 
 /// Parses a signed document, and returns the value, its signature and the bytes after the two lines. Nothing is
 /// verified yet.
-pub(crate) fn read<T: DeserializeOwned>(kind: DocumentKind, bytes: &Bytes) -> Result<(T, DocumentSignature, Bytes), SignedDocumentError> {
+pub(crate) fn read<T: DeserializeOwned>(
+    kind: DocumentKind,
+    bytes: &Bytes,
+) -> Result<(T, DocumentSignature, Bytes), SignedDocumentError> {
     let (line, rest) = split_first_line(bytes)?;
     let malformed = |error: serde_json::Error| SignedDocumentError::Malformed(error.to_string());
     let preamble: DocumentPreamble = serde_json::from_slice(&line).map_err(malformed)?;

@@ -64,9 +64,10 @@ impl BackupFrame {
     pub fn to_bytes(self) -> [Bytes; 2] {
         match self {
             Self::Begin(expected) => [encode_header(&FrameHeader::Begin(expected)), Bytes::new()],
-            Self::Object(object, records_read) => {
-                [encode_header(&FrameHeader::Object(object.name, object.bytes.len() as u64, records_read)), object.bytes]
-            }
+            Self::Object(object, records_read) => [
+                encode_header(&FrameHeader::Object(object.name, object.bytes.len() as u64, records_read)),
+                object.bytes,
+            ],
         }
     }
 
@@ -131,7 +132,10 @@ where
                 while self.buffer.len() < size {
                     self.fill_buffer().await?;
                 }
-                Ok(Some(BackupFrame::Object(BackupObject { name, bytes: self.buffer.split_to(size).freeze() }, records_read)))
+                Ok(Some(BackupFrame::Object(
+                    BackupObject { name, bytes: self.buffer.split_to(size).freeze() },
+                    records_read,
+                )))
             }
         }
     }
@@ -145,8 +149,11 @@ mod tests {
 
     fn encode_stream(outcome: Result<(), String>) -> Vec<u8> {
         let object = |name: &str, bytes: &[u8]| BackupObject { name: name.to_owned(), bytes: bytes.to_vec().into() };
-        let frames =
-            [BackupFrame::Begin(9), BackupFrame::Object(object("a/1", b"one\ntwo"), 5), BackupFrame::Object(object("b", b""), 9)];
+        let frames = [
+            BackupFrame::Begin(9),
+            BackupFrame::Object(object("a/1", b"one\ntwo"), 5),
+            BackupFrame::Object(object("b", b""), 9),
+        ];
         let mut all: Vec<u8> = frames.into_iter().flat_map(BackupFrame::to_bytes).flatten().collect();
         all.extend(BackupFrame::encode_end(outcome));
         all
@@ -174,7 +181,9 @@ mod tests {
         for end in 0..all.len() {
             assert!(matches!(read_frames(&all[..end], 7).await, (_, Err(StreamError::Truncated))), "{end}");
         }
-        let (3, Err(StreamError::Failed(reason))) = read_frames(&encode_stream(Err("disk".to_owned())), 4).await else { panic!() };
+        let (3, Err(StreamError::Failed(reason))) = read_frames(&encode_stream(Err("disk".to_owned())), 4).await else {
+            panic!()
+        };
         assert_eq!(reason, "disk");
         assert!(matches!(read_frames(b"<html>\n", 4).await, (0, Err(StreamError::Malformed))));
     }

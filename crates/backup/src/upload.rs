@@ -38,7 +38,9 @@ pub enum UploadError {
     #[error("the manifest belongs to cluster {0}")]
     ClusterMismatch(String),
     /// The manifest lists a part that was not written or is no longer at the target.
-    #[error("{0} was written, but is now missing or modified; something else is deleting or changing objects at the target")]
+    #[error(
+        "{0} was written, but is now missing or modified; something else is deleting or changing objects at the target"
+    )]
     PartMissing(String),
 }
 
@@ -73,7 +75,8 @@ impl BackupUpload {
         self.target.put(&format!("{}/{name}", self.cluster), bytes.clone()).await?;
         let size_and_hash = move || (bytes.len() as u64, Sha256::digest(&bytes));
         // The task fails only when the runtime shuts down.
-        let size_and_hash = tokio::task::spawn_blocking(size_and_hash).await.map_err(|_| UploadError::PartMissing(name.clone()))?;
+        let size_and_hash =
+            tokio::task::spawn_blocking(size_and_hash).await.map_err(|_| UploadError::PartMissing(name.clone()))?;
         self.written.insert(name, Some(size_and_hash));
         Ok(())
     }

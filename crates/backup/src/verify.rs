@@ -87,10 +87,19 @@ pub async fn verify(
         bytes_done += part.sealed_bytes;
         progress(bytes_done, total);
     }
-    if Sha256::finish(hasher) == manifest.sha256 { Ok(manifest) } else { Err(VerifyError::DigestMismatch { backup: name() }) }
+    if Sha256::finish(hasher) == manifest.sha256 {
+        Ok(manifest)
+    } else {
+        Err(VerifyError::DigestMismatch { backup: name() })
+    }
 }
 
-fn hash_part(mut hasher: Context, keys: &BackupKeyRing, part: &BackupPart, sealed: Bytes) -> Result<Context, PartError> {
+fn hash_part(
+    mut hasher: Context,
+    keys: &BackupKeyRing,
+    part: &BackupPart,
+    sealed: Bytes,
+) -> Result<Context, PartError> {
     let mut plain = open_part(keys, part, sealed)?;
     let mut chunk = vec![0; HASH_CHUNK_BYTES];
     loop {

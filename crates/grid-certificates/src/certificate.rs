@@ -5,9 +5,9 @@ use x509_parser::certificate::X509Certificate;
 use x509_parser::extensions::ParsedExtension;
 use x509_parser::prelude::{FromDer, X509Extension, X509Version};
 
-use crate::name_constraints::{SubtreeConstraints, GeneralName};
 use crate::key::{CertificateKey, SignatureError, SignedData};
 use crate::name::CertificateName;
+use crate::name_constraints::{GeneralName, SubtreeConstraints};
 use crate::proxy::{self, ProxyCertInfo};
 
 /// The extension that marks a proxy certificate: `proxyCertInfo` in RFC 3820.
@@ -87,12 +87,17 @@ impl Certificate {
     /// Parses DER that consists of exactly one certificate.
     pub(crate) fn from_der(der: &[u8]) -> Result<Self, MalformedCertificateError> {
         let (rest, certificate) = Self::parse_prefix(der)?;
-        if rest.is_empty() { Ok(certificate) } else { Err(MalformedCertificateError("there is trailing data after the certificate")) }
+        if rest.is_empty() {
+            Ok(certificate)
+        } else {
+            Err(MalformedCertificateError("there is trailing data after the certificate"))
+        }
     }
 
     /// Parses the certificate at the start of `der`, and returns it with the remaining bytes.
     pub(crate) fn parse_prefix(der: &[u8]) -> Result<(&[u8], Self), MalformedCertificateError> {
-        let (rest, parsed) = X509Certificate::from_der(der).map_err(|_| MalformedCertificateError("not a DER-encoded certificate"))?;
+        let (rest, parsed) =
+            X509Certificate::from_der(der).map_err(|_| MalformedCertificateError("not a DER-encoded certificate"))?;
         if parsed.signature_algorithm != parsed.signature {
             return Err(MalformedCertificateError("its two signature algorithm fields differ"));
         }
@@ -153,14 +158,20 @@ impl Certificate {
                 self.has_alternative_names = true;
             }
             ParsedExtension::IssuerAlternativeName(_) => self.has_alternative_names = true,
-            ParsedExtension::NameConstraints(constraints) => self.constraints = Some(SubtreeConstraints::new(constraints)),
+            ParsedExtension::NameConstraints(constraints) => {
+                self.constraints = Some(SubtreeConstraints::new(constraints))
+            }
             _ => match id {
                 PROXY_CERT_INFO => self.proxy = Some(ProxyCertInfo::new(extension)?),
                 DRAFT_PROXY_CERT_INFO => self.is_draft_proxy = true,
-                ATTRIBUTE_CERTIFICATES => self.attribute_certificates = proxy::parse_attribute_certificates(extension.value)?,
+                ATTRIBUTE_CERTIFICATES => {
+                    self.attribute_certificates = proxy::parse_attribute_certificates(extension.value)?
+                }
                 // Key identifiers only help to find an issuer. This crate uses the name and the signature for that.
                 "2.5.29.14" | "2.5.29.35" => {}
-                id if extension.critical && !RECOGNISED_EXTENSIONS.contains(&id) => self.unknown_critical_extension = Some(id.to_owned()),
+                id if extension.critical && !RECOGNISED_EXTENSIONS.contains(&id) => {
+                    self.unknown_critical_extension = Some(id.to_owned())
+                }
                 // These extensions are checked later, so failing to parse them is an error.
                 "2.5.29.15" | "2.5.29.17" | "2.5.29.18" | "2.5.29.19" | "2.5.29.30" | "2.5.29.37" => {
                     return Err(MalformedCertificateError("it has an extension that cannot be parsed"));

@@ -5,8 +5,8 @@ use std::fmt;
 use time::OffsetDateTime;
 
 use crate::certificate::{Certificate, MalformedCertificateError};
-use crate::key::{UnusableKeyError, SignatureError};
-use crate::limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES, MAX_PROXIES, MAX_CLOCK_SKEW_SECS};
+use crate::key::{SignatureError, UnusableKeyError};
+use crate::limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES, MAX_CLOCK_SKEW_SECS, MAX_PROXIES};
 use crate::name::CertificateName;
 
 /// The reason a certificate chain was rejected.
@@ -54,7 +54,9 @@ pub enum CertificateValidationError {
         issuer: CertificateName,
     },
     /// The signature uses SHA-1 or another weak or unsupported algorithm.
-    #[error("{role} was signed by {issuer} with an algorithm that is too weak or not supported: the minimum is SHA-256")]
+    #[error(
+        "{role} was signed by {issuer} with an algorithm that is too weak or not supported: the minimum is SHA-256"
+    )]
     WeakAlgorithm {
         /// The affected certificate.
         role: CertificateRole,
@@ -228,7 +230,12 @@ impl CertificateValidationError {
         }
     }
 
-    pub(crate) fn from_signature_error(role: CertificateRole, certificate: &Certificate, issuer: &Certificate, error: SignatureError) -> Self {
+    pub(crate) fn from_signature_error(
+        role: CertificateRole,
+        certificate: &Certificate,
+        issuer: &Certificate,
+        error: SignatureError,
+    ) -> Self {
         let name = || issuer.subject.clone();
         match error {
             SignatureError::Mismatch => Self::InvalidSignature { role, issuer: name() },
@@ -237,7 +244,9 @@ impl CertificateValidationError {
             SignatureError::UnusableKey(error) if certificate.proxy.is_some() && issuer.proxy.is_some() => {
                 Self::UnusableKey { role: CertificateRole::Proxy, cause: error }
             }
-            SignatureError::UnusableKey(error) if certificate.proxy.is_some() => Self::UnusableKey { role: CertificateRole::EndEntity, cause: error },
+            SignatureError::UnusableKey(error) if certificate.proxy.is_some() => {
+                Self::UnusableKey { role: CertificateRole::EndEntity, cause: error }
+            }
             SignatureError::UnusableKey(error) => Self::UnusableKey { role: CertificateRole::Ca(name()), cause: error },
         }
     }

@@ -11,9 +11,9 @@ use rustls::{
 use rustls_pki_types::{CertificateDer, UnixTime};
 use webpki::RawPublicKeyEntity;
 
+use crate::error::{CertificateRole, CertificateValidationError};
 use crate::key::CertificateKey;
 use crate::limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES};
-use crate::error::{CertificateValidationError, CertificateRole};
 
 /// A client certificate verifier that completes every handshake in which the client proves possession of its
 /// certificate's key, regardless of the issuer.
@@ -74,7 +74,10 @@ impl ClientCertVerifier for KeyPossessionVerifier {
             return Err(to_tls_error(CertificateValidationError::TooLarge));
         }
         match extract_key(end_entity)?.problem() {
-            Some(error) => Err(to_tls_error(CertificateValidationError::UnusableKey { role: CertificateRole::Presented, cause: error })),
+            Some(error) => Err(to_tls_error(CertificateValidationError::UnusableKey {
+                role: CertificateRole::Presented,
+                cause: error,
+            })),
             None => Ok(ClientCertVerified::assertion()),
         }
     }
@@ -112,7 +115,8 @@ impl ClientCertVerifier for KeyPossessionVerifier {
 }
 
 fn extract_key(certificate: &CertificateDer<'_>) -> Result<CertificateKey, Error> {
-    CertificateKey::from_certificate(certificate).map_err(|error| to_tls_error(CertificateValidationError::Malformed { position: 1, cause: error }))
+    CertificateKey::from_certificate(certificate)
+        .map_err(|error| to_tls_error(CertificateValidationError::Malformed { position: 1, cause: error }))
 }
 
 fn to_tls_error(error: CertificateValidationError) -> Error {

@@ -87,7 +87,9 @@ impl CertificateKey {
             Ok(PublicKey::RSA(key)) => check_rsa_size(key.modulus),
             // The parser does not recognise Ed25519. A key for which `webpki` has no algorithm cannot verify anything.
             Ok(PublicKey::EC(_) | PublicKey::Unknown(_)) => {
-                let is_supported = ALGORITHMS.iter().any(|candidate| has_key_algorithm(info.raw, candidate.public_key_alg_id().as_ref()));
+                let is_supported = ALGORITHMS
+                    .iter()
+                    .any(|candidate| has_key_algorithm(info.raw, candidate.public_key_alg_id().as_ref()));
                 (!is_supported).then_some(UnusableKeyError::Unsupported)
             }
             _ => Some(UnusableKeyError::Unsupported),
@@ -121,10 +123,13 @@ impl CertificateKey {
             return Err(SignatureError::UnusableKey(error));
         }
         let info = self.info();
-        let key = RawPublicKeyEntity::try_from(&info).map_err(|_| SignatureError::UnusableKey(UnusableKeyError::Unsupported))?;
+        let key = RawPublicKeyEntity::try_from(&info)
+            .map_err(|_| SignatureError::UnusableKey(UnusableKeyError::Unsupported))?;
         let mut error = SignatureError::UnsupportedAlgorithm;
         // Several algorithms can share an OID and differ only in their parameters or in the key's curve.
-        for algorithm in ALGORITHMS.iter().filter(|candidate| starts_with_oid(candidate.signature_alg_id().as_ref(), signed.algorithm))
+        for algorithm in ALGORITHMS
+            .iter()
+            .filter(|candidate| starts_with_oid(candidate.signature_alg_id().as_ref(), signed.algorithm))
         {
             match key.verify_signature(*algorithm, signed.message, signed.signature) {
                 Ok(()) => return Ok(()),

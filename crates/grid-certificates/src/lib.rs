@@ -10,32 +10,32 @@
 //!
 //! This crate knows nothing about HTTP, accounts, or the contents of the VOMS attributes in proxies.
 
-mod trusted_cas;
 mod certificate;
-mod name_constraints;
 mod der;
+mod error;
 #[doc(hidden)]
 pub mod fuzz;
 mod handshake;
 mod key;
 mod limits;
 mod name;
+mod name_constraints;
 mod policy;
-mod validate;
 mod provider;
 mod proxy;
-mod error;
 mod revocation;
 mod time;
 mod trust_store;
+mod trusted_cas;
+mod validate;
 
-pub use trusted_cas::{TrustedCas, CaReport, ExpiredCrlPolicy, CaFinding, CrlStatus};
 pub use certificate::MalformedCertificateError;
+pub use error::{CertificateRole, CertificateValidationError, CrlError, InvalidProxyError};
 pub use handshake::{KeyPossessionVerifier, handshake_rejection};
 pub use key::UnusableKeyError;
 pub use limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES, MAX_PROXIES};
 pub use name::CertificateName;
-pub use validate::ValidatedChain;
 pub use provider::crypto_provider;
-pub use error::{CrlError, InvalidProxyError, CertificateValidationError, CertificateRole};
 pub use trust_store::CaTrustStore;
+pub use trusted_cas::{CaFinding, CaReport, CrlStatus, ExpiredCrlPolicy, TrustedCas};
+pub use validate::ValidatedChain;

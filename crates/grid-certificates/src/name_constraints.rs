@@ -4,7 +4,7 @@
 use x509_parser::extensions::{GeneralName as Parsed, GeneralSubtree, NameConstraints};
 
 use crate::certificate::Certificate;
-use crate::name::{EMAIL, CertificateName};
+use crate::name::{CertificateName, EMAIL};
 
 /// A name in a certificate, or the base of a subtree in a constraint.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -98,8 +98,11 @@ impl SubtreeConstraints {
             Some(GeneralName::Directory(certificate.subject.clone())).filter(|_| !certificate.subject.is_empty());
         // Older certificates have the email address only in the subject.
         let has_email = certificate.alternative_names.iter().any(|name| matches!(name, GeneralName::Email(_)));
-        let email =
-            certificate.subject.text_values(EMAIL).filter(|_| !has_email).map(|text| GeneralName::Email(text.to_owned()));
+        let email = certificate
+            .subject
+            .text_values(EMAIL)
+            .filter(|_| !has_email)
+            .map(|text| GeneralName::Email(text.to_owned()));
         subject.iter().chain(&certificate.alternative_names).cloned().chain(email).all(|name| self.allows_name(&name))
     }
 

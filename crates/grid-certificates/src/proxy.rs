@@ -4,9 +4,9 @@ use x509_parser::prelude::X509Extension;
 
 use crate::certificate::{Certificate, MalformedCertificateError};
 use crate::der::{DerError, DerReader, tag};
+use crate::error::{CertificateRole, CertificateValidationError, InvalidProxyError};
 use crate::limits::MAX_PROXIES;
 use crate::name::{COMMON_NAME, CertificateName};
-use crate::error::{InvalidProxyError, CertificateValidationError, CertificateRole};
 
 /// `id-ppl-inheritAll`: the proxy has all permissions of its issuer.
 const INHERIT_ALL: &[u8] = b"\x2b\x06\x01\x05\x05\x07\x15\x01";
@@ -54,7 +54,8 @@ impl ProxyCertInfo {
         let mut outer = DerReader::new(value);
         let mut inner = outer.read_sequence()?;
         outer.expect_end()?;
-        let path_length = inner.read_optional(tag::INTEGER)?.map(|length| parse_path_length(length.content)).transpose()?;
+        let path_length =
+            inner.read_optional(tag::INTEGER)?.map(|length| parse_path_length(length.content)).transpose()?;
         let mut policy = inner.read_sequence()?;
         inner.expect_end()?;
         let language = match policy.read_tagged(tag::OBJECT_ID)?.content {
@@ -129,13 +130,21 @@ pub(crate) fn validate_chain(chain: &[Certificate], now: i64) -> Result<ProxyCha
 fn check_form(proxy: &Certificate, info: &ProxyCertInfo) -> Result<(), InvalidProxyError> {
     let has_valid_usage = proxy.key_usage.is_none_or(|usage| usage.digital_signature && !usage.key_cert_sign);
     match info.language {
-        _ if !proxy.is_v3 || !info.critical => Err(InvalidProxyError::Malformed("the proxy information is not critical")),
+        _ if !proxy.is_v3 || !info.critical => {
+            Err(InvalidProxyError::Malformed("the proxy information is not critical"))
+        }
         _ if proxy.has_alternative_names => Err(InvalidProxyError::Malformed("it has alternative names")),
         _ if proxy.is_ca == Some(true) => Err(InvalidProxyError::Malformed("it is marked as a CA certificate")),
         _ if !has_valid_usage => Err(InvalidProxyError::Malformed("its key usage is not valid for a proxy")),
-        _ if proxy.extended_key_usage.is_some_and(|purposes| !purposes.client) => Err(InvalidProxyError::Malformed("it is not valid for client authentication")),
-        _ if proxy.unknown_critical_extension.is_some() => Err(InvalidProxyError::Malformed("it has an unknown critical extension")),
-        PolicyLanguage::InheritAll if info.has_policy => Err(InvalidProxyError::Malformed("it has a policy although its policy language allows none")),
+        _ if proxy.extended_key_usage.is_some_and(|purposes| !purposes.client) => {
+            Err(InvalidProxyError::Malformed("it is not valid for client authentication"))
+        }
+        _ if proxy.unknown_critical_extension.is_some() => {
+            Err(InvalidProxyError::Malformed("it has an unknown critical extension"))
+        }
+        PolicyLanguage::InheritAll if info.has_policy => {
+            Err(InvalidProxyError::Malformed("it has a policy although its policy language allows none"))
+        }
         PolicyLanguage::InheritAll | PolicyLanguage::Limited => Ok(()),
         PolicyLanguage::Independent => Err(InvalidProxyError::Independent),
         PolicyLanguage::Other => Err(InvalidProxyError::UnknownPolicyLanguage),
@@ -160,14 +169,22 @@ fn find_issuer<'c>(
     below: &[usize],
 ) -> Result<(usize, &'c Certificate), CertificateValidationError> {
     let others = || {
-        let is_other = |(index, certificate): &(usize, &Certificate)| !below.contains(index) && !std::ptr::eq(*certificate, proxy);
+        let is_other =
+            |(index, certificate): &(usize, &Certificate)| !below.contains(index) && !std::ptr::eq(*certificate, proxy);
         chain.iter().enumerate().filter(is_other)
     };
     let mut refused = None;
     for (index, candidate) in others().filter(|(_, certificate)| proxy.has_issuer_name_of(certificate)) {
         match proxy.verify_signed_by(candidate) {
             Ok(()) => return Ok((index, candidate)),
-            Err(error) => refused = Some(CertificateValidationError::from_signature_error(CertificateRole::Proxy, proxy, candidate, error)),
+            Err(error) => {
+                refused = Some(CertificateValidationError::from_signature_error(
+                    CertificateRole::Proxy,
+                    proxy,
+                    candidate,
+                    error,
+                ))
+            }
         }
     }
     let error = || {
@@ -175,11 +192,14 @@ fn find_issuer<'c>(
         // went wrong.
         let signer = others().find(|(_, certificate)| proxy.verify_signed_by(certificate).is_ok());
         match signer {
-            Some((_, signer)) => InvalidProxyError::IssuerMismatch { stated: proxy.issuer.clone(), signer: signer.subject.clone() },
+            Some((_, signer)) => {
+                InvalidProxyError::IssuerMismatch { stated: proxy.issuer.clone(), signer: signer.subject.clone() }
+            }
             None => InvalidProxyError::IssuerNotSent { stated: proxy.issuer.clone() },
         }
     };
-    Err(refused.unwrap_or_else(|| CertificateValidationError::InvalidProxy { subject: proxy.subject.clone(), cause: error() }))
+    Err(refused
+        .unwrap_or_else(|| CertificateValidationError::InvalidProxy { subject: proxy.subject.clone(), cause: error() }))
 }
 
 /// Returns whether `proxy` equals `issuer` with one common name appended.

@@ -42,7 +42,10 @@ pub(crate) enum CrlLoadError {
 
 impl RevocationList {
     /// Parses a revocation list and verifies that one of the given CAs signed it.
-    pub(crate) fn parse_and_verify<'c>(der: &[u8], cas: impl Iterator<Item = &'c Certificate>) -> Result<Self, CrlLoadError> {
+    pub(crate) fn parse_and_verify<'c>(
+        der: &[u8],
+        cas: impl Iterator<Item = &'c Certificate>,
+    ) -> Result<Self, CrlLoadError> {
         let mut outer = DerReader::new(der);
         let mut list = outer.read_sequence().map_err(|DerError| CrlLoadError::Unreadable)?;
         let signed = list.read_tagged(tag::SEQUENCE).map_err(|DerError| CrlLoadError::Unreadable)?;
@@ -67,7 +70,8 @@ impl RevocationList {
         let has_next_update = matches!(inner.peek(), Some(tag::UTC_TIME | tag::GENERALIZED_TIME));
         let next_update = has_next_update.then(|| read_time(&mut inner)).transpose().map_err(unreadable)?;
         let entries = inner.read_optional(tag::SEQUENCE).map_err(unreadable)?;
-        let revoked = entries.map_or(Ok(Some(Vec::new())), |entries| read_revoked_serials(DerReader::new(entries.content)));
+        let revoked =
+            entries.map_or(Ok(Some(Vec::new())), |entries| read_revoked_serials(DerReader::new(entries.content)));
         let revoked = revoked.map_err(unreadable)?.ok_or_else(|| invalid("it covers certificates of other CAs"))?;
         if !is_complete(inner).map_err(unreadable)? {
             return Err(invalid("it covers only some certificates"));

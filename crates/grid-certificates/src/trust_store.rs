@@ -8,8 +8,8 @@ use arc_swap::ArcSwap;
 use parking_lot::Mutex;
 use rustls_pki_types::UnixTime;
 
-use crate::trusted_cas::{TrustedCas, ExpiredCrlPolicy, CaFinding, CaDirectory, LastGoodFiles};
 use crate::time::to_seconds;
+use crate::trusted_cas::{CaDirectory, CaFinding, ExpiredCrlPolicy, LastGoodFiles, TrustedCas};
 
 /// The installed CAs as of the last refresh of their directory.
 #[derive(Debug)]

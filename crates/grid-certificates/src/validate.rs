@@ -2,14 +2,14 @@
 
 use rustls_pki_types::{CertificateDer, UnixTime};
 
-use crate::trusted_cas::{TrustedCas, TrustedCa};
 use crate::certificate::Certificate;
+use crate::error::{CertificateRole, CertificateValidationError, InvalidProxyError};
 use crate::key::SignatureError;
 use crate::limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES};
 use crate::name::CertificateName;
 use crate::proxy::{self, ProxyChain};
-use crate::error::{InvalidProxyError, CertificateValidationError, CertificateRole};
 use crate::time::{to_seconds, to_unix_time};
+use crate::trusted_cas::{TrustedCa, TrustedCas};
 
 /// A user or host whose certificate chains to an installed CA. Possession of the key must be proved by TLS: see
 /// [`crate::KeyPossessionVerifier`].
@@ -50,7 +50,11 @@ impl TrustedCas {
     ///
     /// # Errors
     /// See [`CertificateValidationError`].
-    pub fn validate_client(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<ValidatedChain, CertificateValidationError> {
+    pub fn validate_client(
+        &self,
+        chain: &[CertificateDer<'_>],
+        now: UnixTime,
+    ) -> Result<ValidatedChain, CertificateValidationError> {
         self.validate_for(chain, CallerKind::Client, now)
     }
 
@@ -58,22 +62,37 @@ impl TrustedCas {
     ///
     /// # Errors
     /// See [`CertificateValidationError`].
-    pub fn validate_host(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<ValidatedChain, CertificateValidationError> {
+    pub fn validate_host(
+        &self,
+        chain: &[CertificateDer<'_>],
+        now: UnixTime,
+    ) -> Result<ValidatedChain, CertificateValidationError> {
         self.validate_for(chain, CallerKind::Host, now)
     }
 
-    fn validate_for(&self, chain: &[CertificateDer<'_>], caller_kind: CallerKind, now: UnixTime) -> Result<ValidatedChain, CertificateValidationError> {
+    fn validate_for(
+        &self,
+        chain: &[CertificateDer<'_>],
+        caller_kind: CallerKind,
+        now: UnixTime,
+    ) -> Result<ValidatedChain, CertificateValidationError> {
         let (chain, unreadable) = parse_chain(chain)?;
         self.validate_parsed(&chain, caller_kind, to_seconds(now)).map_err(|error| match error {
             // The missing certificate may be the one that could not be parsed.
-            CertificateValidationError::UnknownCa(_) | CertificateValidationError::InvalidProxy { cause: InvalidProxyError::IssuerNotSent { .. }, .. } => {
+            CertificateValidationError::UnknownCa(_)
+            | CertificateValidationError::InvalidProxy { cause: InvalidProxyError::IssuerNotSent { .. }, .. } => {
                 unreadable.unwrap_or(error)
             }
             error => error,
         })
     }
 
-    fn validate_parsed(&self, chain: &[Certificate], caller_kind: CallerKind, now: i64) -> Result<ValidatedChain, CertificateValidationError> {
+    fn validate_parsed(
+        &self,
+        chain: &[Certificate],
+        caller_kind: CallerKind,
+        now: i64,
+    ) -> Result<ValidatedChain, CertificateValidationError> {
         let proxy_chain = proxy::validate_chain(chain, now)?;
         let ProxyChain { end_entity, proxies, limited } = &proxy_chain;
         let proxies: Vec<_> = proxies.iter().filter_map(|index| chain.get(*index)).collect();
@@ -118,7 +137,9 @@ impl TrustedCas {
             match self.find_issuer(last) {
                 Ok(ca) => return Ok(CertificationPath { chain: partial_path, trusted_ca: ca }),
                 Err(Some((ca, error))) => {
-                    refused.get_or_insert_with(|| CertificateValidationError::from_signature_error(role, last, &ca.certificate, error));
+                    refused.get_or_insert_with(|| {
+                        CertificateValidationError::from_signature_error(role, last, &ca.certificate, error)
+                    });
                     // Only an installed CA may sign under its name, because users are identified by the name of their
                     // issuer.
                     continue;
@@ -133,7 +154,9 @@ impl TrustedCas {
                     Ok(()) => check_intermediate_ca(candidate, last, caller_kind, now),
                     // Another certificate with the same name may have signed it.
                     Err(SignatureError::Mismatch) => continue,
-                    Err(error) => Err(CertificateValidationError::from_signature_error(role.clone(), last, candidate, error)),
+                    Err(error) => {
+                        Err(CertificateValidationError::from_signature_error(role.clone(), last, candidate, error))
+                    }
                 };
                 *seen = true;
                 match result {
@@ -193,14 +216,18 @@ fn certificate_role(last: &Certificate, length: usize) -> CertificateRole {
 
 /// Parses the presented certificates, within the size limits. The first must be parsable; a parse error in another one
 /// is returned alongside the result.
-fn parse_chain(chain: &[CertificateDer<'_>]) -> Result<(Vec<Certificate>, Option<CertificateValidationError>), CertificateValidationError> {
+fn parse_chain(
+    chain: &[CertificateDer<'_>],
+) -> Result<(Vec<Certificate>, Option<CertificateValidationError>), CertificateValidationError> {
     if chain.len() > MAX_CERTIFICATES || chain.iter().map(|item| item.len()).sum::<usize>() > MAX_CHAIN_BYTES {
         return Err(CertificateValidationError::TooLarge);
     }
     let mut certificates = Vec::new();
     let mut unreadable = None;
     for (index, der) in chain.iter().enumerate() {
-        match Certificate::from_der(der).map_err(|error| CertificateValidationError::Malformed { position: index + 1, cause: error }) {
+        match Certificate::from_der(der)
+            .map_err(|error| CertificateValidationError::Malformed { position: index + 1, cause: error })
+        {
             Ok(certificate) => certificates.push(certificate),
             Err(refused) if index == 0 => return Err(refused),
             Err(refused) => unreadable = Some(refused),
@@ -212,7 +239,10 @@ fn parse_chain(chain: &[CertificateDer<'_>]) -> Result<(Vec<Certificate>, Option
 /// Checks the requirements that an end-entity certificate must meet on its own.
 fn check_end_entity(leaf: &Certificate, caller_kind: CallerKind, now: i64) -> Result<(), CertificateValidationError> {
     if leaf.is_draft_proxy {
-        return Err(CertificateValidationError::InvalidProxy { subject: leaf.subject.clone(), cause: InvalidProxyError::Legacy });
+        return Err(CertificateValidationError::InvalidProxy {
+            subject: leaf.subject.clone(),
+            cause: InvalidProxyError::Legacy,
+        });
     }
     leaf.check_validity(CertificateRole::EndEntity, now)?;
     if let Some(error) = leaf.key.problem() {
@@ -255,7 +285,9 @@ fn check_extensions(certificate: &Certificate, role: CertificateRole) -> Result<
 }
 
 fn has_purpose(certificate: &Certificate, caller_kind: CallerKind) -> bool {
-    certificate.extended_key_usage.is_none_or(|purposes| purposes.client || (caller_kind == CallerKind::Host && purposes.server))
+    certificate
+        .extended_key_usage
+        .is_none_or(|purposes| purposes.client || (caller_kind == CallerKind::Host && purposes.server))
 }
 
 /// Checks a CA's path length and name constraints against the certificates below it, which are ordered with the nearest
@@ -269,7 +301,10 @@ fn check_ca_constraints(ca: &Certificate, under: &[&Certificate]) -> Result<(), 
     }
     let Some(constraints) = &ca.constraints else { return Ok(()) };
     match under().find(|item| !constraints.allows(item)) {
-        Some(item) => Err(CertificateValidationError::NameConstraintViolation { subject: item.subject.clone(), ca: ca.subject.clone() }),
+        Some(item) => Err(CertificateValidationError::NameConstraintViolation {
+            subject: item.subject.clone(),
+            ca: ca.subject.clone(),
+        }),
         None => Ok(()),
     }
 }

@@ -21,7 +21,7 @@ use woad_admission::IpNetwork;
 
 use crate::address::classify_address;
 use crate::error::FetchError;
-use crate::exchange::{OutgoingResponse, PreparedRequest, BodyMode, send_request, load_client_config, connect};
+use crate::exchange::{BodyMode, OutgoingResponse, PreparedRequest, connect, load_client_config, send_request};
 use crate::slots::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, RequestPurpose, Requester, SlotPool};
 use crate::tls::TlsOverrides;
 
@@ -81,7 +81,8 @@ impl OutgoingClient {
         let headers = HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/json, */*;q=0.5"))]);
         let (body_mode, is_success) = (BodyMode::Collect(limit), |status: StatusCode| status == StatusCode::OK);
         let (method, body, trust) = (Method::GET, Bytes::new(), TlsOverrides::default());
-        self.send(purpose.into(), PreparedRequest { method, url: &url, headers, body, body_mode, is_success, trust }).await
+        self.send(purpose.into(), PreparedRequest { method, url: &url, headers, body, body_mode, is_success, trust })
+            .await
     }
 
     /// Fetches SAML metadata and forwards it in chunks. The receiver enforces the size limit: once it closes, the rest
@@ -89,12 +90,25 @@ impl OutgoingClient {
     ///
     /// # Errors
     /// See [`FetchError`]. Any status other than 200 is an error.
-    pub async fn fetch_saml_metadata(&self, url: &str, trust: TlsOverrides<'_>, chunks: mpsc::Sender<Bytes>) -> Result<(), FetchError> {
+    pub async fn fetch_saml_metadata(
+        &self,
+        url: &str,
+        trust: TlsOverrides<'_>,
+        chunks: mpsc::Sender<Bytes>,
+    ) -> Result<(), FetchError> {
         let url = Url::parse(url).map_err(|_| FetchError::InvalidUrl)?;
         let headers =
             HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/samlmetadata+xml, */*;q=0.5"))]);
         let (body_mode, is_success) = (BodyMode::Stream(chunks), |status: StatusCode| status == StatusCode::OK);
-        let prepared = PreparedRequest { method: Method::GET, url: &url, headers, body: Bytes::new(), body_mode, is_success, trust };
+        let prepared = PreparedRequest {
+            method: Method::GET,
+            url: &url,
+            headers,
+            body: Bytes::new(),
+            body_mode,
+            is_success,
+            trust,
+        };
         self.send(RequestPurpose::Metadata.into(), prepared).await.map(drop)
     }
 
@@ -102,7 +116,11 @@ impl OutgoingClient {
     ///
     /// # Errors
     /// See [`FetchError`].
-    pub async fn request(&self, purpose: RequestPurpose, request: OutgoingRequest<'_>) -> Result<OutgoingResponse, FetchError> {
+    pub async fn request(
+        &self,
+        purpose: RequestPurpose,
+        request: OutgoingRequest<'_>,
+    ) -> Result<OutgoingResponse, FetchError> {
         self.request_if(purpose.into(), request, ready(true)).await
     }
 
@@ -135,7 +153,8 @@ impl OutgoingClient {
             Host::Ipv4(address) => Host::Ipv4(*address),
             Host::Ipv6(address) => Host::Ipv6(*address),
         };
-        Ok(connect(&self.resolve_allowed(RequestPurpose::IdentitySources.into(), &host, port, standard_ports).await?).await?)
+        Ok(connect(&self.resolve_allowed(RequestPurpose::IdentitySources.into(), &host, port, standard_ports).await?)
+            .await?)
     }
 
     /// Returns the TLS configuration for connecting to a server.
@@ -152,7 +171,13 @@ impl OutgoingClient {
     /// # Errors
     /// See [`FetchError`]. Any status that does not indicate success is an error. Unless the connection could not be
     /// established, the server may have processed the request.
-    pub async fn post(&self, requester: Requester<'_>, url: &str, headers: HeaderMap, body: Bytes) -> Result<(), FetchError> {
+    pub async fn post(
+        &self,
+        requester: Requester<'_>,
+        url: &str,
+        headers: HeaderMap,
+        body: Bytes,
+    ) -> Result<(), FetchError> {
         let url = Url::parse(url).map_err(|_| FetchError::InvalidUrl)?;
         let is_success = |status: StatusCode| status.is_success();
         let prepared = PreparedRequest {
@@ -167,7 +192,11 @@ impl OutgoingClient {
         self.send(requester, prepared).await.map(drop)
     }
 
-    async fn send(&self, requester: Requester<'_>, prepared: PreparedRequest<'_>) -> Result<OutgoingResponse, FetchError> {
+    async fn send(
+        &self,
+        requester: Requester<'_>,
+        prepared: PreparedRequest<'_>,
+    ) -> Result<OutgoingResponse, FetchError> {
         self.send_if(requester, prepared, ready(true)).await
     }
 
@@ -190,7 +219,8 @@ impl OutgoingClient {
     ) -> Result<OutgoingResponse, FetchError> {
         let url = prepared.url;
         let has_no_credentials = url.username().is_empty() && url.password().is_none();
-        let host = url.host().filter(|_| has_no_credentials && url.scheme() == "https").ok_or(FetchError::InvalidUrl)?;
+        let host =
+            url.host().filter(|_| has_no_credentials && url.scheme() == "https").ok_or(FetchError::InvalidUrl)?;
         let port = url.port().unwrap_or(HTTPS_PORT);
         let addresses = self.resolve_allowed(requester, &host, port, &[HTTPS_PORT]).await?;
         let _slot = self.slots.acquire_connection(requester, &addresses).await?;

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use http::{HeaderMap, HeaderValue};
 
 use crate::test_server::Server;
-use crate::{FetchError, OutgoingClient, SpecialAddressKind, RequestPurpose};
+use crate::{FetchError, OutgoingClient, RequestPurpose, SpecialAddressKind};
 
 fn client_allowing(server: &Server, networks: &[&str]) -> OutgoingClient {
     let networks: Vec<_> = networks.iter().map(|network| network.parse().unwrap()).collect();
@@ -23,8 +23,10 @@ async fn internal_networks_are_reached_only_if_allowed() {
         }
     }
     assert_eq!(server.connections(), 0, "refused before a connection was made");
-    let response =
-        client_allowing(&server, &["127.0.0.0/8"]).get(RequestPurpose::ClientKeys, &server.url("localhost"), 100).await.unwrap();
+    let response = client_allowing(&server, &["127.0.0.0/8"])
+        .get(RequestPurpose::ClientKeys, &server.url("localhost"), 100)
+        .await
+        .unwrap();
     assert_eq!((&response.body[..], &response.headers["cache-control"]), (&b"{}"[..], &"max-age=9".parse().unwrap()));
     assert_eq!(server.connections(), 1);
 }
@@ -44,13 +46,13 @@ async fn only_a_complete_response_over_verified_tls_is_accepted() {
     server.set_response("200 OK", "", &"x".repeat(2_048));
     assert_eq!(get(&url).await, Ok(2_048));
     server.set_response("200 OK", "", &"x".repeat(2_049));
-    assert_eq!(get(&url).await, Err("the answer is larger than 2 KiB".to_owned()));
+    assert_eq!(get(&url).await, Err("the response is larger than 2 KiB".to_owned()));
     server.set_response("302 Found", "location: https://localhost/\r\n", "");
-    assert_eq!(get(&url).await, Err("the answer is 302 Found".to_owned()));
+    assert_eq!(get(&url).await, Err("the response status is 302 Found".to_owned()));
     server.set_response("200 OK", "content-length: 9\r\n", "");
-    assert!(get(&url).await.unwrap_err().starts_with("no answer"), "two lengths");
+    assert!(get(&url).await.unwrap_err().starts_with("no valid response"), "two lengths");
     let before = server.connections();
-    assert!(get(&server.url("127.0.0.1")).await.unwrap_err().starts_with("no connection"), "another name");
+    assert!(get(&server.url("127.0.0.1")).await.unwrap_err().starts_with("connection failed"), "another name");
     let strict = OutgoingClient::new(["127.0.0.0/8".parse().unwrap()], None);
     assert!(
         matches!(strict.get(RequestPurpose::ClientKeys, &url, 9).await, Err(FetchError::Connection(_))),
@@ -91,7 +93,8 @@ async fn post_arrives_complete_and_any_2xx_status_is_a_success() {
         server.set_response(status, more, "thanks");
         let headers =
             HeaderMap::from_iter([(http::header::CONTENT_TYPE, HeaderValue::from_static("application/json"))]);
-        let done = outgoing.post(RequestPurpose::Webhooks.into(), &url, headers, Bytes::from_static(b"{\"a\":1}")).await;
+        let done =
+            outgoing.post(RequestPurpose::Webhooks.into(), &url, headers, Bytes::from_static(b"{\"a\":1}")).await;
         done.map_err(|error| error.to_string())
     };
     assert_eq!(post("202 Accepted", "").await, Ok(()));
@@ -99,8 +102,11 @@ async fn post_arrives_complete_and_any_2xx_status_is_a_success() {
     assert!(request.starts_with("POST /jwks HTTP/1.1\r\n") && request.ends_with("\r\n\r\n{\"a\":1}"), "{request}");
     assert!(request.contains("content-type: application/json\r\n"), "{request}");
     assert_eq!(post("200 OK", "transfer-encoding: chunked\r\n").await, Ok(()), "what follows is no chunk");
-    assert_eq!(post("302 Found", "").await, Err("the answer is 302 Found".to_owned()));
-    assert_eq!(post("503 Service Unavailable", "").await, Err("the answer is 503 Service Unavailable".to_owned()));
+    assert_eq!(post("302 Found", "").await, Err("the response status is 302 Found".to_owned()));
+    assert_eq!(
+        post("503 Service Unavailable", "").await,
+        Err("the response status is 503 Service Unavailable".to_owned())
+    );
 }
 
 /// A server that is slow for one purpose does not occupy the slots of another.
@@ -112,9 +118,9 @@ async fn each_purpose_has_its_own_slots() {
         std::sync::Arc::new(OutgoingClient::new(["127.0.0.0/8".parse().unwrap()], None).with_delivery_connections(2));
     for _ in 0..4 {
         let (outgoing, url) = (std::sync::Arc::clone(&outgoing), url.clone());
-        tokio::spawn(
-            async move { outgoing.post(RequestPurpose::Webhooks.into(), &url, HeaderMap::new(), Bytes::new()).await },
-        );
+        tokio::spawn(async move {
+            outgoing.post(RequestPurpose::Webhooks.into(), &url, HeaderMap::new(), Bytes::new()).await
+        });
     }
     let _webhooks = (silent.accept().await.unwrap(), silent.accept().await.unwrap());
     let asked = tokio::spawn(async move { outgoing.get(RequestPurpose::ClientKeys, &url, 9).await.map(drop) });

@@ -6,7 +6,7 @@ use tokio::io::{AsyncBufReadExt as _, AsyncRead, AsyncWrite, AsyncWriteExt as _,
 use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
 
-use crate::{OutgoingEmail, EmailDeliveryError, SmtpClient, SmtpSettings, SmtpTlsMode};
+use crate::{EmailDeliveryError, OutgoingEmail, SmtpClient, SmtpSettings, SmtpTlsMode};
 
 /// Pairs of a command prefix and its reply. Other commands get 250. The message after `DATA` gets no reply unless there
 /// is an entry for `.`.
@@ -35,7 +35,11 @@ async fn start_server(replies: ScriptedReplies) -> (SmtpClient, Arc<Mutex<String
 }
 
 /// Serves commands until the client disconnects or requests TLS. In the latter case, returns the connection.
-async fn serve<S: AsyncRead + AsyncWrite + Unpin>(stream: S, replies: ScriptedReplies, received: &Mutex<String>) -> Option<S> {
+async fn serve<S: AsyncRead + AsyncWrite + Unpin>(
+    stream: S,
+    replies: ScriptedReplies,
+    received: &Mutex<String>,
+) -> Option<S> {
     let mut stream = BufReader::new(stream);
     let (mut line, mut in_message) = (String::new(), false);
     while stream.read_line(&mut line).await.unwrap_or(0) > 0 {
@@ -97,9 +101,15 @@ async fn each_rejection_indicates_whether_to_retry() {
     assert_eq!(send_with_replies(&[("EHLO", "421 busy")]).await, Err(server("421 busy")));
     assert_eq!(send_with_replies(&[("MAIL", "550 not you")]).await, Err(server("550 not you")));
     assert_eq!(send_with_replies(&[("RCPT", "550 5.1.1 nobody")]).await, Err(rejected("550 5.1.1 nobody")));
-    assert_eq!(send_with_replies(&[("RCPT", "451 greylisted")]).await, Err(EmailDeliveryError::Deferred("451 greylisted".to_owned())));
+    assert_eq!(
+        send_with_replies(&[("RCPT", "451 greylisted")]).await,
+        Err(EmailDeliveryError::Deferred("451 greylisted".to_owned()))
+    );
     assert_eq!(send_with_replies(&[(".", "554 spam")]).await, Err(rejected("554 spam")));
-    assert!(matches!(send_with_replies(&[]).await, Err(EmailDeliveryError::Unconfirmed(_))), "it has the mail, and says nothing");
+    assert!(
+        matches!(send_with_replies(&[]).await, Err(EmailDeliveryError::Unconfirmed(_))),
+        "it has the mail, and says nothing"
+    );
 }
 
 #[tokio::test]
@@ -126,7 +136,8 @@ async fn a_failure_counts_against_the_email_once_the_sender_is_accepted() {
 #[tokio::test]
 async fn credentials_are_sent_only_to_a_verified_server() {
     const OPEN: ScriptedReplies = &[("EHLO", "250-test\r\n250 STARTTLS"), ("STARTTLS", "220 go on")];
-    const SECURE: ScriptedReplies = &[("EHLO", "250-test\r\n250 AUTH PLAIN"), ("AUTH", "235 welcome"), (".", "250 kept")];
+    const SECURE: ScriptedReplies =
+        &[("EHLO", "250-test\r\n250 AUTH PLAIN"), ("AUTH", "235 welcome"), (".", "250 kept")];
     let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
     let key = rustls_pki_types::PrivateKeyDer::Pkcs8(own.signing_key.serialize_der().into());
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
@@ -136,9 +147,12 @@ async fn credentials_are_sent_only_to_a_verified_server() {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(file.path(), own.cert.pem()).unwrap();
 
-    for (security, is_known) in
-        [(SmtpTlsMode::Tls, true), (SmtpTlsMode::StartTls, true), (SmtpTlsMode::Tls, false), (SmtpTlsMode::StartTls, false)]
-    {
+    for (security, is_known) in [
+        (SmtpTlsMode::Tls, true),
+        (SmtpTlsMode::StartTls, true),
+        (SmtpTlsMode::Tls, false),
+        (SmtpTlsMode::StartTls, false),
+    ] {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let settings = SmtpSettings {
             host: "127.0.0.1".to_owned(),

@@ -33,7 +33,9 @@ pub enum FetchError {
         kind: SpecialAddressKind,
     },
     /// The port is not the protocol's standard port.
-    #[error("{host} would be contacted on the non-standard port {port}; to allow it, add its network to `outgoing.allow`")]
+    #[error(
+        "{host} would be contacted on the non-standard port {port}; to allow it, add its network to `outgoing.allow`"
+    )]
     PortDenied {
         /// The host.
         host: String,

@@ -73,7 +73,10 @@ pub(crate) async fn connect(addresses: &[SocketAddr]) -> Result<TcpStream, io::E
 }
 
 /// Sends a request and reads as much of the response as the caller wants.
-pub(crate) async fn send_request(stream: TlsStream<TcpStream>, prepared: PreparedRequest<'_>) -> Result<OutgoingResponse, FetchError> {
+pub(crate) async fn send_request(
+    stream: TlsStream<TcpStream>,
+    prepared: PreparedRequest<'_>,
+) -> Result<OutgoingResponse, FetchError> {
     let PreparedRequest { method, url, headers, body, body_mode, is_success, .. } = prepared;
     let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
     let path = url.query().map_or_else(|| url.path().to_owned(), |query| format!("{}?{query}", url.path()));

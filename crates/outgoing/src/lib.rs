@@ -10,10 +10,10 @@
 //! This crate does not interpret the content that it fetches or sends.
 
 mod address;
-mod error;
-mod exchange;
 mod client;
 mod email;
+mod error;
+mod exchange;
 mod slots;
 mod tls;
 mod webhook;
@@ -26,10 +26,12 @@ mod email_test;
 mod test_server;
 
 pub use address::{SpecialAddressKind, classify_address};
+pub use client::{OutgoingClient, OutgoingRequest};
+pub use email::{
+    EmailDeliveryError, InvalidSenderError, OutgoingEmail, PendingDelivery, SmtpClient, SmtpSettings, SmtpTlsMode,
+};
 pub use error::FetchError;
 pub use exchange::OutgoingResponse;
-pub use client::{OutgoingRequest, OutgoingClient};
-pub use email::{OutgoingEmail, EmailDeliveryError, SmtpClient, SmtpSettings, PendingDelivery, SmtpTlsMode, InvalidSenderError};
 pub use slots::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, RequestPurpose, Requester};
 pub use tls::TlsOverrides;
 pub use webhook::sign_webhook;

@@ -125,15 +125,27 @@ impl SlotPool {
     }
 
     /// Waits for a slot in which to connect to the server at these addresses.
-    pub(crate) async fn acquire_connection(&self, requester: Requester<'_>, addresses: &[SocketAddr]) -> io::Result<RequestSlot> {
+    pub(crate) async fn acquire_connection(
+        &self,
+        requester: Requester<'_>,
+        addresses: &[SocketAddr],
+    ) -> io::Result<RequestSlot> {
         let realm_resource = requester.realm.map(str::to_owned).map(LimitedResource::RealmConnections);
         let server = addresses.first().map_or(SourceAddress::Local, |address| SourceAddress::from_ip(address.ip()));
-        self.acquire(requester.purpose, realm_resource.into_iter().chain([LimitedResource::Server(server), LimitedResource::Connections])).await
+        self.acquire(
+            requester.purpose,
+            realm_resource.into_iter().chain([LimitedResource::Server(server), LimitedResource::Connections]),
+        )
+        .await
     }
 
     /// Acquires a permit for each resource. The shared resource comes last, so that a request waiting for its realm or
     /// server holds nothing that others need.
-    async fn acquire(&self, purpose: RequestPurpose, resources: impl Iterator<Item = LimitedResource>) -> io::Result<RequestSlot> {
+    async fn acquire(
+        &self,
+        purpose: RequestPurpose,
+        resources: impl Iterator<Item = LimitedResource>,
+    ) -> io::Result<RequestSlot> {
         let mut slot = RequestSlot::new();
         for resource in resources {
             // The semaphores are never closed while the process runs.
@@ -176,8 +188,13 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn deliveries_to_one_ip_address_do_not_wait_for_each_other() {
         let (slots, server) = (SlotPool::new(100), [SocketAddr::from(([127, 0, 0, 1], 443))]);
-        for (purpose, limit) in [(RequestPurpose::Webhooks, 100), (RequestPurpose::Subscriptions, 100), (RequestPurpose::ClientKeys, 2)] {
-            assert_eq!(acquire_all(async || slots.acquire_connection(purpose.into(), &server).await).await.len(), limit);
+        for (purpose, limit) in
+            [(RequestPurpose::Webhooks, 100), (RequestPurpose::Subscriptions, 100), (RequestPurpose::ClientKeys, 2)]
+        {
+            assert_eq!(
+                acquire_all(async || slots.acquire_connection(purpose.into(), &server).await).await.len(),
+                limit
+            );
         }
     }
 
@@ -187,7 +204,10 @@ mod tests {
         for realm in ["cms", "atlas"] {
             let requester = |purpose| Requester { purpose, realm: Some(realm) };
             hanging.push(acquire_all(async || slots.acquire_lookup(requester(RequestPurpose::Webhooks)).await).await);
-            hanging.push(acquire_all(async || slots.acquire_connection(requester(RequestPurpose::Subscriptions), &[]).await).await);
+            hanging.push(
+                acquire_all(async || slots.acquire_connection(requester(RequestPurpose::Subscriptions), &[]).await)
+                    .await,
+            );
         }
         hanging.push(acquire_all(async || slots.acquire_lookup(RequestPurpose::IdentitySources.into()).await).await);
         assert_eq!(hanging.iter().map(Vec::len).collect::<Vec<_>>(), [64, 16, 64, 16, 64]);

@@ -48,7 +48,8 @@ impl Server {
                 let response = response.lock().unwrap().clone();
                 let Ok(mut stream) = tls.accept(stream).await else { continue };
                 let mut request = Vec::new();
-                while !is_complete_request(&request) && stream.read_buf(&mut request).await.is_ok_and(|read| read > 0) {}
+                while !is_complete_request(&request) && stream.read_buf(&mut request).await.is_ok_and(|read| read > 0) {
+                }
                 *last_request.lock().unwrap() = String::from_utf8(request).unwrap();
                 let _ = stream.write_all(response.as_bytes()).await;
                 let _ = stream.shutdown().await;

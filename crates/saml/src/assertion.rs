@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 use crate::attribute;
 use crate::error::SamlError;
 use crate::instant::{self, CLOCK_SKEW_SECS};
+use crate::local_sp::LocalSp;
 use crate::name_id::{MAX_PART_BYTES, NameId};
 use crate::namespaces::ASSERTION;
-use crate::local_sp::LocalSp;
 use crate::xml::Element;
 
 const BEARER: &str = "urn:oasis:names:tc:SAML:2.0:cm:bearer";
@@ -43,7 +43,12 @@ pub struct VerifiedAssertion {
 }
 
 /// Checks a subject confirmation and returns its expiry.
-fn check_subject_confirmation(confirmation: &Element, sp: &LocalSp<'_>, request: &str, now: u64) -> Result<u64, SamlError> {
+fn check_subject_confirmation(
+    confirmation: &Element,
+    sp: &LocalSp<'_>,
+    request: &str,
+    now: u64,
+) -> Result<u64, SamlError> {
     let data = confirmation.required_child(ASSERTION, "SubjectConfirmationData")?;
     SamlError::ensure_equal("Recipient", data.attribute_or_empty("Recipient"), &sp.consumer_url)?;
     SamlError::ensure_equal("InResponseTo", data.attribute("InResponseTo").ok_or(SamlError::Unsolicited)?, request)?;
@@ -53,7 +58,10 @@ fn check_subject_confirmation(confirmation: &Element, sp: &LocalSp<'_>, request:
 
 fn check_conditions(conditions: &Element, sp: &LocalSp<'_>, now: u64) -> Result<(), SamlError> {
     instant::check_window(conditions, now)?;
-    conditions.children_named(ASSERTION, "AudienceRestriction").next().ok_or(SamlError::NotExactlyOne("AudienceRestriction"))?;
+    conditions
+        .children_named(ASSERTION, "AudienceRestriction")
+        .next()
+        .ok_or(SamlError::NotExactlyOne("AudienceRestriction"))?;
     for condition in conditions.children() {
         if condition.is(ASSERTION, "AudienceRestriction") {
             let audiences: Vec<String> = condition.children_named(ASSERTION, "Audience").map(Element::text).collect();
@@ -78,7 +86,9 @@ fn attribute_value(element: &Element) -> String {
 
 fn read_attributes(assertion: &Element) -> Result<BTreeMap<String, Vec<String>>, SamlError> {
     let mut by_uri: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    for (count, child) in assertion.children_named(ASSERTION, "AttributeStatement").flat_map(Element::children).enumerate() {
+    for (count, child) in
+        assertion.children_named(ASSERTION, "AttributeStatement").flat_map(Element::children).enumerate()
+    {
         if count == MAX_ATTRIBUTES {
             return Err(SamlError::TooLarge("256 attributes per user"));
         }
@@ -87,7 +97,9 @@ fn read_attributes(assertion: &Element) -> Result<BTreeMap<String, Vec<String>>,
         }
         // Some identity providers send the same attribute under two names.
         let values = by_uri.entry(attribute::canonical_uri(child.attribute_or_empty("Name")).to_owned()).or_default();
-        values.extend(child.children_named(ASSERTION, "AttributeValue").map(attribute_value).filter(|value| !value.is_empty()));
+        values.extend(
+            child.children_named(ASSERTION, "AttributeValue").map(attribute_value).filter(|value| !value.is_empty()),
+        );
     }
     for values in by_uri.values_mut() {
         let mut seen = std::collections::BTreeSet::new();
@@ -110,13 +122,20 @@ impl VerifiedAssertion {
         instant::check_validity(issued, issued + MAX_ASSERTION_AGE_SECS, now)?;
         check_conditions(element.required_child(ASSERTION, "Conditions")?, sp, now)?;
         let subject = element.required_child(ASSERTION, "Subject")?;
-        let bearers = subject.children_named(ASSERTION, "SubjectConfirmation").filter(|child| child.attribute_or_empty("Method") == BEARER);
+        let bearers = subject
+            .children_named(ASSERTION, "SubjectConfirmation")
+            .filter(|child| child.attribute_or_empty("Method") == BEARER);
         let bearers: Vec<_> = bearers.collect();
         // With several confirmations, the assertion could stay valid longer than the record of its use.
         let [bearer] = bearers.as_slice() else { return Err(SamlError::NotExactlyOne("bearer SubjectConfirmation")) };
-        let ends = check_subject_confirmation(bearer, sp, request, now)?.min(issued + MAX_ASSERTION_AGE_SECS) + CLOCK_SKEW_SECS;
-        let statement = element.children_named(ASSERTION, "AuthnStatement").next().ok_or(SamlError::NotExactlyOne("AuthnStatement"))?;
-        let class = statement.required_child(ASSERTION, "AuthnContext")?.optional_child(ASSERTION, "AuthnContextClassRef")?;
+        let ends = check_subject_confirmation(bearer, sp, request, now)?.min(issued + MAX_ASSERTION_AGE_SECS)
+            + CLOCK_SKEW_SECS;
+        let statement = element
+            .children_named(ASSERTION, "AuthnStatement")
+            .next()
+            .ok_or(SamlError::NotExactlyOne("AuthnStatement"))?;
+        let class =
+            statement.required_child(ASSERTION, "AuthnContext")?.optional_child(ASSERTION, "AuthnContextClassRef")?;
         if statement.attribute_or_empty("SessionIndex").len() > MAX_PART_BYTES {
             return Err(SamlError::TooLarge("1024 bytes in a SessionIndex"));
         }

@@ -52,7 +52,10 @@ const KNOWN_ATTRIBUTES: &[KnownAttribute] = &[
 pub fn find_known(name_or_uri: &str) -> Option<&'static KnownAttribute> {
     let normalize = |name: &str| name.replace('-', "").to_ascii_lowercase();
     let name = normalize(name_or_uri.strip_prefix("urn:mace:dir:attribute-def:").unwrap_or(name_or_uri));
-    KNOWN_ATTRIBUTES.iter().find(|known| known.uri == name_or_uri).or_else(|| KNOWN_ATTRIBUTES.iter().find(|known| normalize(known.name) == name))
+    KNOWN_ATTRIBUTES
+        .iter()
+        .find(|known| known.uri == name_or_uri)
+        .or_else(|| KNOWN_ATTRIBUTES.iter().find(|known| normalize(known.name) == name))
 }
 
 /// Returns the canonical key for an attribute: its URI if it is well known, otherwise the given name.

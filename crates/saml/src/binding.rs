@@ -14,7 +14,7 @@ use crate::error::SamlError;
 use crate::key_pair::SamlKeyPairs;
 use crate::namespaces::ASSERTION;
 use crate::signature::{self, RSA_SHA256};
-use crate::xml::{self, Element, NamespaceScope, ElementBuilder};
+use crate::xml::{self, Element, ElementBuilder, NamespaceScope};
 
 /// Maximum size of a decoded message.
 pub const MAX_MESSAGE_BYTES: usize = 256 * 1024;
@@ -72,7 +72,11 @@ impl ReceivedMessage {
     /// # Errors
     /// When the message [is malformed](SamlError::is_malformed).
     pub fn from_post(message: &str, relay_state: &str) -> Result<Self, SamlError> {
-        Ok(Self { root: parse_message(&decode_base64(message)?)?, signature: None, relay_state: relay_state.to_owned() })
+        Ok(Self {
+            root: parse_message(&decode_base64(message)?)?,
+            signature: None,
+            relay_state: relay_state.to_owned(),
+        })
     }
 
     /// Decodes a request from the raw query string of the HTTP-Redirect binding.
@@ -80,14 +84,17 @@ impl ReceivedMessage {
     /// # Errors
     /// When the request is malformed or a parameter is repeated.
     pub fn from_redirect(query: &str) -> Result<Self, SamlError> {
-        let pairs = [find_parameter(query, REQUEST)?, find_parameter(query, RELAY_STATE)?, find_parameter(query, "SigAlg")?];
+        let pairs =
+            [find_parameter(query, REQUEST)?, find_parameter(query, RELAY_STATE)?, find_parameter(query, "SigAlg")?];
         let [message, relay_state, algorithm] = pairs.map(decode_value);
         let mut bytes = Vec::new();
-        let inflated =
-            DeflateDecoder::new(&decode_base64(&message)?[..]).take(MAX_MESSAGE_BYTES as u64 + 1).read_to_end(&mut bytes);
+        let inflated = DeflateDecoder::new(&decode_base64(&message)?[..])
+            .take(MAX_MESSAGE_BYTES as u64 + 1)
+            .read_to_end(&mut bytes);
         inflated.map_err(|_| SamlError::InvalidEncoding("not compressed with DEFLATE"))?;
         let covered = pairs.into_iter().flatten().collect::<Vec<_>>().join("&");
-        let value = find_parameter(query, "Signature")?.map(|pair| decode_base64(&decode_value(Some(pair)))).transpose()?;
+        let value =
+            find_parameter(query, "Signature")?.map(|pair| decode_base64(&decode_value(Some(pair)))).transpose()?;
         let signature = value.map(|value| QuerySignature { covered, algorithm, value });
         Ok(Self { root: parse_message(&bytes)?, signature, relay_state })
     }
@@ -96,7 +103,11 @@ impl ReceivedMessage {
     #[must_use]
     pub fn issuer(&self) -> String {
         let elements = [&self.root].into_iter().chain(self.root.children_named(ASSERTION, "Assertion"));
-        elements.flat_map(|element| element.children_named(ASSERTION, "Issuer")).next().map(Element::text).unwrap_or_default()
+        elements
+            .flat_map(|element| element.children_named(ASSERTION, "Issuer"))
+            .next()
+            .map(Element::text)
+            .unwrap_or_default()
     }
 
     /// Returns the ID of the request that the message claims to respond to, or an empty string.
@@ -110,7 +121,8 @@ impl ReceivedMessage {
         let Some(QuerySignature { covered, algorithm, value }) = &self.signature else {
             return signature::verify_enveloped(&self.root, certificates);
         };
-        let is_valid = is_signed_by_any(certificates, signature::parse_algorithm(algorithm)?, covered.as_bytes(), value);
+        let is_valid =
+            is_signed_by_any(certificates, signature::parse_algorithm(algorithm)?, covered.as_bytes(), value);
         if is_valid { Ok(true) } else { Err(SamlError::InvalidSignature) }
     }
 }

@@ -14,7 +14,8 @@ pub fn parse_pem(pem: &str) -> Vec<Vec<u8>> {
 /// Returns the latest expiry time among the certificates.
 #[must_use]
 pub fn latest_expiry(certificates: &[Vec<u8>]) -> Option<u64> {
-    let expiry = |der: &Vec<u8>| u64::try_from(parse_x509_certificate(der).ok()?.1.validity().not_after.timestamp()).ok();
+    let expiry =
+        |der: &Vec<u8>| u64::try_from(parse_x509_certificate(der).ok()?.1.validity().not_after.timestamp()).ok();
     certificates.iter().filter_map(expiry).max()
 }
 

@@ -75,12 +75,16 @@ pub(crate) fn decrypt(container: &Element, keys: &SamlKeyPairs, is_signed: bool)
     }
     // The wrapped key is either in the data's `KeyInfo` or next to the data.
     let locations = data.optional_child(SIGNATURE, "KeyInfo")?.into_iter().chain([container]);
-    let wrapped: Vec<&Element> = locations.flat_map(|location| location.children_named(ENCRYPTION, "EncryptedKey")).collect();
+    let wrapped: Vec<&Element> =
+        locations.flat_map(|location| location.children_named(ENCRYPTION, "EncryptedKey")).collect();
     if wrapped.len() > MAX_WRAPPED_KEYS {
         return Err(SamlError::TooLarge("2 encrypted keys"));
     }
     for encrypted_key in wrapped {
-        let Some(key) = keys.unwrap_key(key_transport_algorithm(encrypted_key)?, &read_ciphertext(encrypted_key)?) else { continue };
+        let Some(key) = keys.unwrap_key(key_transport_algorithm(encrypted_key)?, &read_ciphertext(encrypted_key)?)
+        else {
+            continue;
+        };
         let mut bytes = read_ciphertext(data)?;
         let plain = match method {
             AES128_GCM => decrypt_gcm(&aead::AES_128_GCM, &key, &mut bytes),
@@ -107,9 +111,12 @@ pub(crate) fn encrypt(element: &ElementBuilder, certificate: &[u8]) -> Option<El
     let sealing = aead::RandomizedNonceKey::new(&aead::AES_256_GCM, key.as_ref()).ok()?;
     let nonce = sealing.seal_in_place_append_tag(aead::Aad::empty(), &mut sealed).ok()?;
     let wrapped = recipient.encrypt(&rsa::OAEP_SHA1_MGF1SHA1, key.as_ref(), &mut buffer, None).ok()?;
-    let begin = |name, algorithm| ElementBuilder::new(name).child(ElementBuilder::new("xenc:EncryptionMethod").attribute("Algorithm", algorithm));
+    let begin = |name, algorithm| {
+        ElementBuilder::new(name).child(ElementBuilder::new("xenc:EncryptionMethod").attribute("Algorithm", algorithm))
+    };
     let data = |bytes: &[u8]| {
-        ElementBuilder::new("xenc:CipherData").child(ElementBuilder::new("xenc:CipherValue").text(&BASE64_STANDARD.encode(bytes)))
+        ElementBuilder::new("xenc:CipherData")
+            .child(ElementBuilder::new("xenc:CipherValue").text(&BASE64_STANDARD.encode(bytes)))
     };
     let key = begin("xenc:EncryptedKey", OAEP_MGF1P).child(data(wrapped));
     Some(

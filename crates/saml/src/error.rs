@@ -41,8 +41,10 @@ pub enum SamlError {
     DecryptionFailed,
     /// AES-CBC was used without a signature. An attacker who can modify the ciphertext could then recover the
     /// plaintext.
-    #[error("AES-CBC is accepted only in a signed response: configure the identity provider to use AES-GCM or to \
-        sign its responses")]
+    #[error(
+        "AES-CBC is accepted only in a signed response: configure the identity provider to use AES-GCM or to \
+        sign its responses"
+    )]
     UnsignedCbc,
     /// The identity provider reports that the sign-in failed.
     #[error("the identity provider returned the status {0}")]

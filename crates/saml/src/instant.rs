@@ -25,7 +25,11 @@ pub(crate) fn parse_required(element: &Element, attribute: &'static str) -> Resu
 
 /// Checks `NotBefore` and `NotOnOrAfter`, if the element has them.
 pub(crate) fn check_window(element: &Element, now: u64) -> Result<(), SamlError> {
-    check_validity(parse_optional(element, "NotBefore")?.unwrap_or_default(), parse_optional(element, "NotOnOrAfter")?.unwrap_or(u64::MAX), now)
+    check_validity(
+        parse_optional(element, "NotBefore")?.unwrap_or_default(),
+        parse_optional(element, "NotOnOrAfter")?.unwrap_or(u64::MAX),
+        now,
+    )
 }
 
 /// Checks that `now` is between two times from another server's clock, allowing for skew.

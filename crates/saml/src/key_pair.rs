@@ -52,7 +52,8 @@ impl SamlKeyPair {
         let signing = signing.map_err(|_| KeyPairError::UnsupportedKey)?;
         let pkcs8: Pkcs8V1Der<'_> = signing.as_der().map_err(|_| KeyPairError::UnsupportedKey)?;
         let decrypting = PrivateDecryptingKey::from_pkcs8(pkcs8.as_ref()).map_err(|_| KeyPairError::UnsupportedKey)?;
-        let matches_key = |der: &&Vec<u8>| certificate::public_key(der).as_deref() == Some(signing.public_key().as_ref());
+        let matches_key =
+            |der: &&Vec<u8>| certificate::public_key(der).as_deref() == Some(signing.public_key().as_ref());
         let certificate = certificates.iter().find(matches_key).ok_or(KeyPairError::NoCertificate)?.clone();
         Ok(Self { signing, decrypting, certificate })
     }
@@ -76,12 +77,13 @@ impl SamlKeyPairs {
     /// # Errors
     /// When no randomness is available.
     pub fn generate(name: &str, now: u64) -> Result<Zeroizing<String>, KeyPairError> {
-        let key =
-            rcgen::KeyPair::generate_rsa_for(&PKCS_RSA_SHA256, RsaKeySize::_3072).map_err(|_| KeyPairError::GenerationFailed)?;
+        let key = rcgen::KeyPair::generate_rsa_for(&PKCS_RSA_SHA256, RsaKeySize::_3072)
+            .map_err(|_| KeyPairError::GenerationFailed)?;
         let mut parameters = CertificateParams::default();
         parameters.distinguished_name = DistinguishedName::new();
         parameters.distinguished_name.push(DnType::CommonName, name);
-        (parameters.not_before, parameters.not_after) = (instant::to_datetime(now), instant::to_datetime(now + CERTIFICATE_LIFETIME_SECS));
+        (parameters.not_before, parameters.not_after) =
+            (instant::to_datetime(now), instant::to_datetime(now + CERTIFICATE_LIFETIME_SECS));
         let certificate = parameters.self_signed(&key).map_err(|_| KeyPairError::GenerationFailed)?;
         Ok(Zeroizing::new([Zeroizing::new(key.serialize_pem()).as_str(), &certificate.pem()].concat()))
     }

@@ -7,17 +7,16 @@
 //! This crate knows nothing about accounts, does not read the clock, and opens no files or connections. Times are
 //! seconds since the Unix epoch.
 
-mod saml_sp;
 mod assertion;
 pub mod attribute;
 mod binding;
 pub mod certificate;
 mod encryption;
 mod error;
-mod local_idp;
 mod instant;
-mod saml_idp;
 mod key_pair;
+mod local_idp;
+mod local_sp;
 mod logout;
 mod message;
 pub mod metadata;
@@ -25,17 +24,18 @@ mod name_id;
 mod namespaces;
 mod response;
 mod role_descriptor;
-mod local_sp;
+mod saml_idp;
+mod saml_sp;
 mod signature;
 mod xml;
 
-pub use saml_sp::{SamlSp, VerifiedAuthnRequest};
 pub use assertion::VerifiedAssertion;
 pub use binding::{MAX_MESSAGE_BYTES, ReceivedMessage};
 pub use error::SamlError;
-pub use local_idp::{LocalIdp, AssertionContent, FailureStatus};
-pub use saml_idp::{SamlIdp, UnusableIdpError};
-pub use key_pair::{SamlKeyPairs, KeyPairError};
+pub use key_pair::{KeyPairError, SamlKeyPairs};
+pub use local_idp::{AssertionContent, FailureStatus, LocalIdp};
+pub use local_sp::{AuthnRequest, LocalSp};
 pub use logout::{LogoutRequest, SingleLogout};
 pub use name_id::NameId;
-pub use local_sp::{AuthnRequest, LocalSp};
+pub use saml_idp::{SamlIdp, UnusableIdpError};
+pub use saml_sp::{SamlSp, VerifiedAuthnRequest};

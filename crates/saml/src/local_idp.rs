@@ -3,13 +3,13 @@
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 
-use crate::saml_sp::{SamlSp, VerifiedAuthnRequest};
 use crate::error::SamlError;
 use crate::key_pair::SamlKeyPairs;
 use crate::logout::SingleLogout;
 use crate::name_id::NameId;
 use crate::namespaces::{ASSERTION, POST, PROTOCOL, REDIRECT};
 use crate::role_descriptor::{self, build_key_descriptor, build_service};
+use crate::saml_sp::{SamlSp, VerifiedAuthnRequest};
 use crate::signature::sign_element;
 use crate::xml::ElementBuilder;
 use crate::{attribute, encryption, instant, message};
@@ -77,19 +77,30 @@ impl LocalIdp {
     /// Renders the identity provider's metadata with the given display name.
     #[must_use]
     pub fn render_metadata(&self, name: &str) -> String {
-        let ui_info = ElementBuilder::new("mdui:UIInfo").child(ElementBuilder::new("mdui:DisplayName").attribute("xml:lang", "en").text(name));
+        let ui_info = ElementBuilder::new("mdui:UIInfo")
+            .child(ElementBuilder::new("mdui:DisplayName").attribute("xml:lang", "en").text(name));
         let formats = [NameId::PERSISTENT, NameId::TRANSIENT, NameId::EMAIL];
         let role = ElementBuilder::new("md:IDPSSODescriptor")
             .attribute("protocolSupportEnumeration", PROTOCOL)
             .child(ElementBuilder::new("md:Extensions").child(ui_info))
             .children(self.keys.certificates().map(|der| build_key_descriptor("signing", der)))
-            .children([REDIRECT, POST].map(|binding| build_service("md:SingleLogoutService", binding, &self.logout_url)))
+            .children(
+                [REDIRECT, POST].map(|binding| build_service("md:SingleLogoutService", binding, &self.logout_url)),
+            )
             .children(formats.map(|format| ElementBuilder::new("md:NameIDFormat").text(format)))
-            .children([REDIRECT, POST].map(|binding| build_service("md:SingleSignOnService", binding, &self.sign_in_url)));
+            .children(
+                [REDIRECT, POST].map(|binding| build_service("md:SingleSignOnService", binding, &self.sign_in_url)),
+            );
         role_descriptor::render_document(&self.entity_id, role)
     }
 
-    fn build_assertion(&self, request: &VerifiedAuthnRequest, content: &AssertionContent, id: &str, now: u64) -> Result<ElementBuilder, SamlError> {
+    fn build_assertion(
+        &self,
+        request: &VerifiedAuthnRequest,
+        content: &AssertionContent,
+        id: &str,
+        now: u64,
+    ) -> Result<ElementBuilder, SamlError> {
         let not_on_or_after = instant::format_datetime(now + ASSERTION_LIFETIME_SECS);
         let head = ElementBuilder::new("saml:Assertion")
             .attribute("xmlns:saml", ASSERTION)
@@ -101,25 +112,34 @@ impl LocalIdp {
             .attribute("NotOnOrAfter", &not_on_or_after)
             .attribute("Recipient", &request.consumer)
             .attribute("InResponseTo", &request.id);
-        let bearer = ElementBuilder::new("saml:SubjectConfirmation").attribute("Method", "urn:oasis:names:tc:SAML:2.0:cm:bearer");
+        let bearer = ElementBuilder::new("saml:SubjectConfirmation")
+            .attribute("Method", "urn:oasis:names:tc:SAML:2.0:cm:bearer");
         let mut rest = vec![
             ElementBuilder::new("saml:Subject").child(content.name_id.to_xml()).child(bearer.child(data)),
             ElementBuilder::new("saml:Conditions")
                 .attribute("NotBefore", &instant::format_datetime(now.saturating_sub(NOT_BEFORE_SKEW_SECS)))
                 .attribute("NotOnOrAfter", &not_on_or_after)
-                .child(ElementBuilder::new("saml:AudienceRestriction").child(ElementBuilder::new("saml:Audience").text(&content.audience))),
+                .child(
+                    ElementBuilder::new("saml:AudienceRestriction")
+                        .child(ElementBuilder::new("saml:Audience").text(&content.audience)),
+                ),
             ElementBuilder::new("saml:AuthnStatement")
                 .attribute("AuthnInstant", &instant::format_datetime(content.authn_instant))
                 .attribute("SessionIndex", &content.session_index)
-                .child(ElementBuilder::new("saml:AuthnContext").child(ElementBuilder::new("saml:AuthnContextClassRef").text(&content.context))),
+                .child(
+                    ElementBuilder::new("saml:AuthnContext")
+                        .child(ElementBuilder::new("saml:AuthnContextClassRef").text(&content.context)),
+                ),
         ];
         if !content.attributes.is_empty() {
-            rest.push(ElementBuilder::new("saml:AttributeStatement").children(content.attributes.iter().map(build_attribute)));
+            rest.push(
+                ElementBuilder::new("saml:AttributeStatement").children(content.attributes.iter().map(build_attribute)),
+            );
         }
         let assertion = sign_element(head, rest, &self.keys)?;
         let Some(recipient) = &content.encryption_certificate else { return Ok(assertion) };
-        let data =
-            encryption::encrypt(&assertion, recipient).ok_or_else(|| SamlError::unsupported("the service provider's encryption key"))?;
+        let data = encryption::encrypt(&assertion, recipient)
+            .ok_or_else(|| SamlError::unsupported("the service provider's encryption key"))?;
         Ok(ElementBuilder::new("saml:EncryptedAssertion").child(data))
     }
 
@@ -136,14 +156,17 @@ impl LocalIdp {
     ) -> Result<String, SamlError> {
         let failure = |code| vec![message::build_status("Responder", Some(code))];
         let rest = match content {
-            Ok(content) => vec![message::build_status("Success", None), self.build_assertion(request, content, id, now)?],
+            Ok(content) => {
+                vec![message::build_status("Success", None), self.build_assertion(request, content, id, now)?]
+            }
             Err(FailureStatus::RequestDenied) => failure("RequestDenied"),
             Err(FailureStatus::NoPassive) => failure("NoPassive"),
             Err(FailureStatus::NoAuthnContext) => failure("NoAuthnContext"),
             Err(FailureStatus::InvalidNameIdPolicy) => failure("InvalidNameIDPolicy"),
         };
         let head = message::begin("samlp:Response", id, (&self.entity_id, &request.consumer), now);
-        Ok(BASE64_STANDARD.encode(sign_element(head.attribute("InResponseTo", &request.id), rest, &self.keys)?.to_string()))
+        Ok(BASE64_STANDARD
+            .encode(sign_element(head.attribute("InResponseTo", &request.id), rest, &self.keys)?.to_string()))
     }
 
     /// Returns the single logout handler for a service provider.

@@ -2,12 +2,12 @@
 
 use crate::attribute::KnownAttribute;
 use crate::binding::{self, REQUEST};
-use crate::saml_idp::SamlIdp;
 use crate::key_pair::SamlKeyPairs;
 use crate::logout::SingleLogout;
 use crate::message;
 use crate::namespaces::{POST, PROTOCOL, REDIRECT};
 use crate::role_descriptor::{self, build_key_descriptor, build_service};
+use crate::saml_idp::SamlIdp;
 use crate::xml::ElementBuilder;
 
 /// Woad's own SAML service provider, through which users sign in at external identity providers.
@@ -42,12 +42,17 @@ impl LocalSp<'_> {
     #[must_use]
     pub fn build_sign_in_url(&self, idp: &SamlIdp, request: &AuthnRequest<'_>, now: u64) -> String {
         let classes = request.contexts.iter().map(|class| ElementBuilder::new("saml:AuthnContextClassRef").text(class));
-        let contexts = ElementBuilder::new("samlp:RequestedAuthnContext").attribute("Comparison", "exact").children(classes);
+        let contexts =
+            ElementBuilder::new("samlp:RequestedAuthnContext").attribute("Comparison", "exact").children(classes);
         let message = message::begin("samlp:AuthnRequest", request.id, (&self.entity_id, &idp.sign_in_url), now)
             .attribute("AssertionConsumerServiceURL", &self.consumer_url)
             .attribute("ProtocolBinding", POST)
             .attribute("ForceAuthn", if request.force { "true" } else { "" })
-            .child(ElementBuilder::new("samlp:NameIDPolicy").attribute("Format", request.name_format).attribute("AllowCreate", "true"))
+            .child(
+                ElementBuilder::new("samlp:NameIDPolicy")
+                    .attribute("Format", request.name_format)
+                    .attribute("AllowCreate", "true"),
+            )
             .children((!request.contexts.is_empty()).then_some(contexts));
         binding::build_redirect_url(&idp.sign_in_url, (REQUEST, &message), request.relay_state, self.keys)
     }
@@ -78,7 +83,9 @@ impl LocalSp<'_> {
             .attribute("AuthnRequestsSigned", "true")
             .child(ElementBuilder::new("md:Extensions").child(ui_info))
             .children(keys)
-            .children([REDIRECT, POST].map(|binding| build_service("md:SingleLogoutService", binding, &self.logout_url)))
+            .children(
+                [REDIRECT, POST].map(|binding| build_service("md:SingleLogoutService", binding, &self.logout_url)),
+            )
             .child(
                 build_service("md:AssertionConsumerService", POST, &self.consumer_url)
                     .attribute("index", "0")

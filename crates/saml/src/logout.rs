@@ -78,7 +78,8 @@ impl SingleLogout<'_> {
     #[must_use]
     pub fn build_request_url(&self, session: (&NameId, &str), id: &str, now: u64) -> Option<String> {
         let endpoint = Some(self.request_url).filter(|url| !url.is_empty())?;
-        let request = message::begin("samlp:LogoutRequest", id, (self.local.0, endpoint), now).children(session_elements(session));
+        let request = message::begin("samlp:LogoutRequest", id, (self.local.0, endpoint), now)
+            .children(session_elements(session));
         Some(binding::build_redirect_url(endpoint, (REQUEST, &request), "", self.keys))
     }
 
@@ -86,7 +87,13 @@ impl SingleLogout<'_> {
     ///
     /// # Errors
     /// When the request is too large to be signed.
-    pub fn build_soap_request(&self, endpoint: &str, session: (&NameId, &str), id: &str, now: u64) -> Result<String, SamlError> {
+    pub fn build_soap_request(
+        &self,
+        endpoint: &str,
+        session: (&NameId, &str),
+        id: &str,
+        now: u64,
+    ) -> Result<String, SamlError> {
         let head = message::begin("samlp:LogoutRequest", id, (self.local.0, endpoint), now);
         let body = ElementBuilder::new("soap:Body").child(sign_element(head, session_elements(session), self.keys)?);
         Ok(ElementBuilder::new("soap:Envelope")
@@ -97,5 +104,8 @@ impl SingleLogout<'_> {
 }
 
 fn session_elements((name, index): (&NameId, &str)) -> Vec<ElementBuilder> {
-    [name.to_xml()].into_iter().chain((!index.is_empty()).then(|| ElementBuilder::new("samlp:SessionIndex").text(index))).collect()
+    [name.to_xml()]
+        .into_iter()
+        .chain((!index.is_empty()).then(|| ElementBuilder::new("samlp:SessionIndex").text(index)))
+        .collect()
 }

@@ -18,6 +18,9 @@ pub(crate) fn begin(name: &'static str, id: &str, (issuer, destination): (&str, 
 
 /// Builds a `Status` from the last segments of its top-level and second-level status codes.
 pub(crate) fn build_status(first: &str, second: Option<&str>) -> ElementBuilder {
-    let code = |word| ElementBuilder::new("samlp:StatusCode").attribute("Value", &format!("urn:oasis:names:tc:SAML:2.0:status:{word}"));
+    let code = |word| {
+        ElementBuilder::new("samlp:StatusCode")
+            .attribute("Value", &format!("urn:oasis:names:tc:SAML:2.0:status:{word}"))
+    };
     ElementBuilder::new("samlp:Status").child(code(first).children(second.map(code)))
 }

@@ -6,10 +6,10 @@ use std::io::BufRead;
 
 use crate::error::SamlError;
 use crate::instant;
-use crate::saml_idp::{SamlIdp, UnusableIdpError};
 use crate::namespaces::{METADATA, SIGNATURE};
+use crate::saml_idp::{SamlIdp, UnusableIdpError};
 use crate::signature::SignedDigest;
-use crate::xml::{Canonicalizer, Element, XmlReader, NamespaceScope, XmlToken};
+use crate::xml::{Canonicalizer, Element, NamespaceScope, XmlReader, XmlToken};
 
 const ENTITY: &str = "EntityDescriptor";
 const GROUP: &str = "EntitiesDescriptor";
@@ -39,9 +39,12 @@ impl<R: BufRead> DocumentHead<R> {
         while !certificates.is_empty() && signed_digest.is_none() {
             match reader.next_token()? {
                 XmlToken::Start(first) if first.is(SIGNATURE, "Signature") => {
-                    signed_digest = Some(SignedDigest::from_signature(&reader.read_element(first)?, (&root, true), certificates)?);
+                    signed_digest =
+                        Some(SignedDigest::from_signature(&reader.read_element(first)?, (&root, true), certificates)?);
                 }
-                other @ (XmlToken::Text(_) | XmlToken::Instruction(_)) if leading.len() < MAX_LEADING_TOKENS => leading.push(other),
+                other @ (XmlToken::Text(_) | XmlToken::Instruction(_)) if leading.len() < MAX_LEADING_TOKENS => {
+                    leading.push(other)
+                }
                 _ => return Err(SamlError::Unsigned),
             }
         }
@@ -68,7 +71,8 @@ pub fn verify_head(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> R
 /// # Errors
 /// See [`SamlError`].
 pub fn verify(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> Result<Option<u64>, SamlError> {
-    let DocumentHead { mut reader, root, leading, signed_digest, valid_until } = DocumentHead::read(input, certificates, now)?;
+    let DocumentHead { mut reader, root, leading, signed_digest, valid_until } =
+        DocumentHead::read(input, certificates, now)?;
     let Some(signed_digest) = signed_digest else { return Ok(valid_until) };
     let mut hasher = signed_digest.hasher();
     let mut canonical = Canonicalizer::new(&signed_digest.prefixes, |chunk| hasher.update(chunk.as_bytes()));
@@ -99,7 +103,8 @@ pub fn read_idps(
         reader.finish()?;
         // The document's expiry is not stored with the identity provider, because it changes every time the document is
         // published.
-        SamlIdp::from_entity(&entity, None, now).map(|parsed| visit(parsed.map(|idp| SamlIdp { valid_until: None, ..idp })));
+        SamlIdp::from_entity(&entity, None, now)
+            .map(|parsed| visit(parsed.map(|idp| SamlIdp { valid_until: None, ..idp })));
         return Ok(());
     }
     // The expiry of each open group, except the outermost.
@@ -111,7 +116,9 @@ pub fn read_idps(
             }
             XmlToken::Start(other) => {
                 let other = reader.read_element(other)?;
-                if other.is(METADATA, ENTITY) && SamlIdp::from_entity(&other, limit, now).is_some_and(|parsed| !visit(parsed)) {
+                if other.is(METADATA, ENTITY)
+                    && SamlIdp::from_entity(&other, limit, now).is_some_and(|parsed| !visit(parsed))
+                {
                     return Ok(());
                 }
             }
@@ -136,6 +143,8 @@ pub fn parse_single_idp(document: &[u8], now: u64) -> Result<SamlIdp, String> {
     match (idps.pop(), idps.pop()) {
         (Some(idp), None) => idp.map_err(|unusable| unusable.to_string()),
         (None, _) => Err("it does not describe a SAML 2 identity provider".to_owned()),
-        (Some(_), Some(_)) => Err("it describes several identity providers, like the metadata of a federation".to_owned()),
+        (Some(_), Some(_)) => {
+            Err("it describes several identity providers, like the metadata of a federation".to_owned())
+        }
     }
 }

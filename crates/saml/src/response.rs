@@ -6,9 +6,9 @@ use crate::assertion::VerifiedAssertion;
 use crate::binding::ReceivedMessage;
 use crate::encryption::decrypt;
 use crate::error::{SamlError, sanitize};
-use crate::saml_idp::SamlIdp;
-use crate::namespaces::{ASSERTION, PROTOCOL, SUCCESS};
 use crate::local_sp::LocalSp;
+use crate::namespaces::{ASSERTION, PROTOCOL, SUCCESS};
+use crate::saml_idp::SamlIdp;
 use crate::signature::verify_enveloped;
 use crate::xml::Element;
 
@@ -39,7 +39,12 @@ impl LocalSp<'_> {
     ///
     /// # Errors
     /// See [`SamlError`].
-    pub fn verify_response(&self, received: &ReceivedMessage, idp: &SamlIdp, now: u64) -> Result<VerifiedAssertion, SamlError> {
+    pub fn verify_response(
+        &self,
+        received: &ReceivedMessage,
+        idp: &SamlIdp,
+        now: u64,
+    ) -> Result<VerifiedAssertion, SamlError> {
         let (response, certificates) = (&received.root, idp.certificates.as_slice());
         if !response.is(PROTOCOL, "Response") {
             return Err(SamlError::NotExactlyOne("Response"));

@@ -15,8 +15,9 @@ pub(crate) const MAX_CERTIFICATES: usize = 8;
 
 /// Returns the entity's first role descriptor with this name that supports SAML 2.
 pub(crate) fn find<'a>(entity: &'a Element, name: &'static str) -> Option<&'a Element> {
-    let supports_saml2 =
-        |role: &&Element| role.attribute_or_empty("protocolSupportEnumeration").split_whitespace().any(|item| item == PROTOCOL);
+    let supports_saml2 = |role: &&Element| {
+        role.attribute_or_empty("protocolSupportEnumeration").split_whitespace().any(|item| item == PROTOCOL)
+    };
     entity.children_named(METADATA, name).find(supports_saml2)
 }
 
@@ -29,9 +30,15 @@ pub(crate) fn endpoint_url(service: Option<&Element>, attribute: &str) -> String
 
 /// Returns a role's certificates for `signing` or for `encryption`.
 pub(crate) fn read_certificates(role: &Element, purpose: &str) -> Vec<Vec<u8>> {
-    let keys = role.children_named(METADATA, "KeyDescriptor").filter(|key| ["", purpose].contains(&key.attribute_or_empty("use")));
-    let data = keys.flat_map(|key| key.children_named(SIGNATURE, "KeyInfo")).flat_map(|info| info.children_named(SIGNATURE, "X509Data"));
-    let all = data.flat_map(|data| data.children_named(SIGNATURE, "X509Certificate")).filter_map(|item| item.decode_base64().ok());
+    let keys = role
+        .children_named(METADATA, "KeyDescriptor")
+        .filter(|key| ["", purpose].contains(&key.attribute_or_empty("use")));
+    let data = keys
+        .flat_map(|key| key.children_named(SIGNATURE, "KeyInfo"))
+        .flat_map(|info| info.children_named(SIGNATURE, "X509Data"));
+    let all = data
+        .flat_map(|data| data.children_named(SIGNATURE, "X509Certificate"))
+        .filter_map(|item| item.decode_base64().ok());
     let mut all: Vec<_> = all.filter(|der| certificate::public_key(der).is_some()).collect();
     all.sort();
     all.dedup();
@@ -39,7 +46,8 @@ pub(crate) fn read_certificates(role: &Element, purpose: &str) -> Vec<Vec<u8>> {
 }
 
 pub(crate) fn build_key_info(certificate: &[u8]) -> ElementBuilder {
-    let data = ElementBuilder::new("ds:X509Data").child(ElementBuilder::new("ds:X509Certificate").text(&BASE64_STANDARD.encode(certificate)));
+    let data = ElementBuilder::new("ds:X509Data")
+        .child(ElementBuilder::new("ds:X509Certificate").text(&BASE64_STANDARD.encode(certificate)));
     ElementBuilder::new("ds:KeyInfo").child(data)
 }
 

@@ -58,7 +58,11 @@ pub struct UnusableIdpError {
     pub reason: String,
 }
 
-fn find_extensions<'a>(parent: &'a Element, namespace: &'static str, name: &'static str) -> impl Iterator<Item = &'a Element> {
+fn find_extensions<'a>(
+    parent: &'a Element,
+    namespace: &'static str,
+    name: &'static str,
+) -> impl Iterator<Item = &'a Element> {
     parent.children_named(METADATA, "Extensions").flat_map(move |extensions| extensions.children_named(namespace, name))
 }
 
@@ -71,34 +75,53 @@ fn names_by_language<'a>(names: impl Iterator<Item = &'a Element>) -> BTreeMap<S
 }
 
 fn parse_scope(element: &Element) -> String {
-    if ["true", "1"].contains(&element.attribute_or_empty("regexp")) { format!("/{}/", element.text()) } else { element.text() }
+    if ["true", "1"].contains(&element.attribute_or_empty("regexp")) {
+        format!("/{}/", element.text())
+    } else {
+        element.text()
+    }
 }
 
 impl SamlIdp {
     /// Parses an `EntityDescriptor` whose enclosing groups expire at `limit`. Returns `None` if it is not a SAML 2
     /// identity provider.
-    pub(crate) fn from_entity(entity: &Element, limit: Option<u64>, now: u64) -> Option<Result<Self, UnusableIdpError>> {
+    pub(crate) fn from_entity(
+        entity: &Element,
+        limit: Option<u64>,
+        now: u64,
+    ) -> Option<Result<Self, UnusableIdpError>> {
         let role = role_descriptor::find(entity, "IDPSSODescriptor")?;
         let parsed = Self::parse(entity, role, limit).map_err(|error| error.to_string());
         let checked = parsed.and_then(|idp| idp.find_problem(now).map_or(Ok(idp), |reason| Err(reason.to_owned())));
-        Some(checked.map_err(|reason| UnusableIdpError { entity_id: sanitize(entity.attribute_or_empty("entityID")), reason }))
+        Some(
+            checked.map_err(|reason| UnusableIdpError {
+                entity_id: sanitize(entity.attribute_or_empty("entityID")),
+                reason,
+            }),
+        )
     }
 
     fn parse(entity: &Element, role: &Element, limit: Option<u64>) -> Result<Self, SamlError> {
-        let service = |name| role.children_named(METADATA, name).find(|service| service.attribute_or_empty("Binding") == REDIRECT);
-        let ui_elements = |name| find_extensions(role, UI, "UIInfo").flat_map(move |info| info.children_named(UI, name));
+        let service = |name| {
+            role.children_named(METADATA, name).find(|service| service.attribute_or_empty("Binding") == REDIRECT)
+        };
+        let ui_elements =
+            |name| find_extensions(role, UI, "UIInfo").flat_map(move |info| info.children_named(UI, name));
         let mut names = names_by_language(ui_elements("DisplayName"));
         if names.is_empty() {
             names = names_by_language(
-                entity.children_named(METADATA, "Organization").flat_map(|element| element.children_named(METADATA, "OrganizationDisplayName")),
+                entity
+                    .children_named(METADATA, "Organization")
+                    .flat_map(|element| element.children_named(METADATA, "OrganizationDisplayName")),
             );
         }
-        let attributes =
-            find_extensions(entity, ENTITY_ATTRIBUTES, "EntityAttributes").flat_map(|all| all.children_named(ASSERTION, "Attribute"));
+        let attributes = find_extensions(entity, ENTITY_ATTRIBUTES, "EntityAttributes")
+            .flat_map(|all| all.children_named(ASSERTION, "Attribute"));
         let categories = attributes
             .filter(|element| CATEGORY_ATTRIBUTES.contains(&element.attribute_or_empty("Name")))
             .flat_map(|element| element.children_named(ASSERTION, "AttributeValue"));
-        let expiries = [limit, instant::parse_optional(entity, "validUntil")?, instant::parse_optional(role, "validUntil")?];
+        let expiries =
+            [limit, instant::parse_optional(entity, "validUntil")?, instant::parse_optional(role, "validUntil")?];
         Ok(Self {
             entity_id: entity.attribute_or_empty("entityID").trim().to_owned(),
             names,
@@ -107,7 +130,11 @@ impl SamlIdp {
             sign_in_url: endpoint_url(service("SingleSignOnService"), "Location"),
             logout_url: endpoint_url(service("SingleLogoutService"), "Location"),
             logout_response_url: endpoint_url(service("SingleLogoutService"), "ResponseLocation"),
-            scopes: [entity, role].into_iter().flat_map(|parent| find_extensions(parent, SHIBBOLETH, "Scope")).map(parse_scope).collect(),
+            scopes: [entity, role]
+                .into_iter()
+                .flat_map(|parent| find_extensions(parent, SHIBBOLETH, "Scope"))
+                .map(parse_scope)
+                .collect(),
             categories: categories.map(Element::text).collect(),
             valid_until: expiries.into_iter().flatten().min(),
         })

@@ -81,18 +81,27 @@ impl SamlSp {
             return Err("at most 48 KiB");
         }
         let text = metadata.trim_start_matches(['\u{feff}', ' ', '\t', '\r', '\n']);
-        let root = xml::parse(text.as_bytes(), NamespaceScope::default()).map_err(|_| "well-formed XML without a DOCTYPE")?;
+        let root =
+            xml::parse(text.as_bytes(), NamespaceScope::default()).map_err(|_| "well-formed XML without a DOCTYPE")?;
         let entities = root.descendants().filter(|element| element.is(METADATA, "EntityDescriptor"));
         let found: Vec<_> =
             entities.filter_map(|entity| Some((entity, role_descriptor::find(entity, "SPSSODescriptor")?))).collect();
         let [(entity, role)] = found[..] else { return Err("the metadata of exactly one SAML 2 service provider") };
-        let consumers = || role.children_named(METADATA, "AssertionConsumerService").filter(|element| element.attribute_or_empty("Binding") == POST);
+        let consumers = || {
+            role.children_named(METADATA, "AssertionConsumerService")
+                .filter(|element| element.attribute_or_empty("Binding") == POST)
+        };
         let default = consumers().find(|element| is_true(element, "isDefault")).or_else(|| consumers().next());
         let location = |service: &Element| service.attribute_or_empty("Location").trim().to_owned();
-        let logout = |binding| role.children_named(METADATA, "SingleLogoutService").find(|element| element.attribute_or_empty("Binding") == binding);
+        let logout = |binding| {
+            role.children_named(METADATA, "SingleLogoutService")
+                .find(|element| element.attribute_or_empty("Binding") == binding)
+        };
         let sp = Self {
             entity_id: entity.attribute_or_empty("entityID").trim().to_owned(),
-            consumers: consumers().map(|element| (element.attribute_or_empty("index").to_owned(), location(element))).collect(),
+            consumers: consumers()
+                .map(|element| (element.attribute_or_empty("index").to_owned(), location(element)))
+                .collect(),
             default_consumer: default.map(location).ok_or("with an AssertionConsumerService for HTTP-POST")?,
             certificates: read_certificates(role, "signing"),
             encryption_certificate: (read_certificates(role, "encryption").into_iter())
@@ -105,9 +114,7 @@ impl SamlSp {
         };
         if !(1..=MAX_ENTITY_ID_BYTES).contains(&sp.entity_id.len()) || sp.entity_id.contains(char::is_control) {
             Err("with an entityID of at most 1024 bytes")
-        } else if !(usize::from(sp.signs_requests)..=MAX_CERTIFICATES)
-            .contains(&sp.certificates.len())
-        {
+        } else if !(usize::from(sp.signs_requests)..=MAX_CERTIFICATES).contains(&sp.certificates.len()) {
             Err("with at most 8 signing certificates, and at least one if requests are signed")
         } else {
             Ok(sp)
@@ -118,7 +125,12 @@ impl SamlSp {
     ///
     /// # Errors
     /// See [`SamlError`].
-    pub fn verify_authn_request(&self, received: &ReceivedMessage, destination: &str, now: u64) -> Result<VerifiedAuthnRequest, SamlError> {
+    pub fn verify_authn_request(
+        &self,
+        received: &ReceivedMessage,
+        destination: &str,
+        now: u64,
+    ) -> Result<VerifiedAuthnRequest, SamlError> {
         let request = &received.root;
         if !request.is(PROTOCOL, "AuthnRequest") {
             return Err(SamlError::NotExactlyOne("AuthnRequest"));
@@ -154,7 +166,9 @@ impl SamlSp {
                 .flat_map(|all| all.children_named(ASSERTION, "AuthnContextClassRef"))
                 .map(Element::text)
                 .collect(),
-            exact: requested_context.is_some_and(|requested_context| ["", "exact"].contains(&requested_context.attribute_or_empty("Comparison"))),
+            exact: requested_context.is_some_and(|requested_context| {
+                ["", "exact"].contains(&requested_context.attribute_or_empty("Comparison"))
+            }),
         };
         let carried =
             requested.contexts.iter().chain([&requested.id, &requested.name_format]).map(|text| text.len() + 3);

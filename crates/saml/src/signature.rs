@@ -15,7 +15,7 @@ use crate::error::SamlError;
 use crate::key_pair::SamlKeyPairs;
 use crate::namespaces::SIGNATURE;
 use crate::role_descriptor::build_key_info;
-use crate::xml::{self, Canonicalizer, Element, InclusivePrefixes, NamespaceScope, ElementBuilder};
+use crate::xml::{self, Canonicalizer, Element, ElementBuilder, InclusivePrefixes, NamespaceScope};
 
 pub(crate) const RSA_SHA256: &str = "http://www.w3.org/2001/04/xmldsig-more#rsa-sha256";
 const SHA256: &str = "http://www.w3.org/2001/04/xmlenc#sha256";
@@ -54,7 +54,9 @@ fn parse_prefixes(method: &Element) -> Result<InclusivePrefixes, SamlError> {
     if ![EXCLUSIVE, EXCLUSIVE_WITH_COMMENTS].contains(&name) {
         return Err(SamlError::unsupported(&format!("the transform {name}")));
     }
-    let list = method.optional_child(EXCLUSIVE, "InclusiveNamespaces")?.map_or("", |list| list.attribute_or_empty("PrefixList"));
+    let list = method
+        .optional_child(EXCLUSIVE, "InclusiveNamespaces")?
+        .map_or("", |list| list.attribute_or_empty("PrefixList"));
     if list.split_ascii_whitespace().count() > MAX_PREFIXES {
         return Err(SamlError::TooLarge("32 inclusive prefixes"));
     }
@@ -81,27 +83,45 @@ impl SignedDigest {
         let reference = info.required_child(SIGNATURE, "Reference")?;
         let refers_to_parent = match reference.attribute("URI") {
             Some("") => is_document,
-            Some(uri) => uri.strip_prefix('#').is_some_and(|id| !id.is_empty() && id == parent.attribute_or_empty("ID")),
+            Some(uri) => {
+                uri.strip_prefix('#').is_some_and(|id| !id.is_empty() && id == parent.attribute_or_empty("ID"))
+            }
             None => false,
         };
         if !refers_to_parent {
             return Err(SamlError::InvalidReference);
         }
-        let signed_digest = match reference.required_child(SIGNATURE, "Transforms")?.children().collect::<Vec<_>>().as_slice() {
-            [first, second] if first.attribute_or_empty("Algorithm") == ENVELOPED => Self {
-                prefixes: parse_prefixes(second)?,
-                algorithm: digest_algorithm(reference.required_child(SIGNATURE, "DigestMethod")?.attribute_or_empty("Algorithm"))?,
-                digest: reference.required_child(SIGNATURE, "DigestValue")?.decode_base64()?,
-            },
-            _ => return Err(SamlError::unsupported("any transform other than enveloped-signature followed by xml-exc-c14n")),
-        };
+        let signed_digest =
+            match reference.required_child(SIGNATURE, "Transforms")?.children().collect::<Vec<_>>().as_slice() {
+                [first, second] if first.attribute_or_empty("Algorithm") == ENVELOPED => Self {
+                    prefixes: parse_prefixes(second)?,
+                    algorithm: digest_algorithm(
+                        reference.required_child(SIGNATURE, "DigestMethod")?.attribute_or_empty("Algorithm"),
+                    )?,
+                    digest: reference.required_child(SIGNATURE, "DigestValue")?.decode_base64()?,
+                },
+                _ => {
+                    return Err(SamlError::unsupported(
+                        "any transform other than enveloped-signature followed by xml-exc-c14n",
+                    ));
+                }
+            };
         let method = info.required_child(SIGNATURE, "CanonicalizationMethod")?;
-        let info_prefixes = if method.attribute_or_empty("Algorithm") == INCLUSIVE { InclusivePrefixes::All } else { parse_prefixes(method)? };
-        let algorithm = parse_algorithm(info.required_child(SIGNATURE, "SignatureMethod")?.attribute_or_empty("Algorithm"))?;
+        let info_prefixes = if method.attribute_or_empty("Algorithm") == INCLUSIVE {
+            InclusivePrefixes::All
+        } else {
+            parse_prefixes(method)?
+        };
+        let algorithm =
+            parse_algorithm(info.required_child(SIGNATURE, "SignatureMethod")?.attribute_or_empty("Algorithm"))?;
         let mut signed = String::new();
         Canonicalizer::new(&info_prefixes, |chunk| signed.push_str(chunk)).write_tree(info, None);
         let value = signature.required_child(SIGNATURE, "SignatureValue")?.decode_base64()?;
-        if is_signed_by_any(certificates, algorithm, signed.as_bytes(), &value) { Ok(signed_digest) } else { Err(SamlError::InvalidSignature) }
+        if is_signed_by_any(certificates, algorithm, signed.as_bytes(), &value) {
+            Ok(signed_digest)
+        } else {
+            Err(SamlError::InvalidSignature)
+        }
     }
 
     /// Returns a hasher for the parent's canonical form, excluding the signature.
@@ -121,28 +141,38 @@ pub(crate) fn verify_enveloped(element: &Element, certificates: &[Vec<u8>]) -> R
     let Some(signature) = element.optional_child(SIGNATURE, "Signature")? else { return Ok(false) };
     let signed_digest = SignedDigest::from_signature(signature, (element, false), certificates)?;
     let mut hasher = signed_digest.hasher();
-    Canonicalizer::new(&signed_digest.prefixes, |chunk| hasher.update(chunk.as_bytes())).write_tree(element, Some(signature));
+    Canonicalizer::new(&signed_digest.prefixes, |chunk| hasher.update(chunk.as_bytes()))
+        .write_tree(element, Some(signature));
     signed_digest.verify_digest(hasher).map(|()| true)
 }
 
 /// Parses an outgoing element, and returns it with its canonical form.
 fn canonicalize(tag: &ElementBuilder) -> Result<(Element, String), SamlError> {
     let (element, mut form) = (xml::parse(tag.to_string().as_bytes(), NamespaceScope::default())?, String::new());
-    Canonicalizer::new(&InclusivePrefixes::Listed(BTreeSet::new()), |chunk| form.push_str(chunk)).write_tree(&element, None);
+    Canonicalizer::new(&InclusivePrefixes::Listed(BTreeSet::new()), |chunk| form.push_str(chunk))
+        .write_tree(&element, None);
     Ok((element, form))
 }
 
 /// Signs an element, placing the signature between the children of `head` and `rest`. `head` must have the `ID` and
 /// declare every prefix.
-pub(crate) fn sign_element(head: ElementBuilder, rest: Vec<ElementBuilder>, keys: &SamlKeyPairs) -> Result<ElementBuilder, SamlError> {
+pub(crate) fn sign_element(
+    head: ElementBuilder,
+    rest: Vec<ElementBuilder>,
+    keys: &SamlKeyPairs,
+) -> Result<ElementBuilder, SamlError> {
     let (element, form) = canonicalize(&head.clone().children(rest.clone()))?;
     let method = |name, algorithm| ElementBuilder::new(name).attribute("Algorithm", algorithm);
     let reference = ElementBuilder::new("ds:Reference")
         .attribute("URI", &format!("#{}", element.attribute_or_empty("ID")))
-        .child(ElementBuilder::new("ds:Transforms").children([ENVELOPED, EXCLUSIVE].map(|transform| method("ds:Transform", transform))))
+        .child(
+            ElementBuilder::new("ds:Transforms")
+                .children([ENVELOPED, EXCLUSIVE].map(|transform| method("ds:Transform", transform))),
+        )
         .child(method("ds:DigestMethod", SHA256))
         .child(
-            ElementBuilder::new("ds:DigestValue").text(&BASE64_STANDARD.encode(digest::digest(&digest::SHA256, form.as_bytes()))),
+            ElementBuilder::new("ds:DigestValue")
+                .text(&BASE64_STANDARD.encode(digest::digest(&digest::SHA256, form.as_bytes()))),
         );
     let info = ElementBuilder::new("ds:SignedInfo")
         .child(method("ds:CanonicalizationMethod", EXCLUSIVE))

@@ -69,7 +69,7 @@ macro_rules! describe {
             help: concat!($($help),+).trim_ascii(),
             option: $option,
             aliases: &[$($alias),*],
-            value: $crate::Value::$($value)+,
+            value: $crate::FieldType::$($value)+,
         }),*]
     };
 }

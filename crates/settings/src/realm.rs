@@ -35,7 +35,7 @@ macro_rules! realm_settings {
             /// Token profile for clients that do not set one: iam, wlcg, aarc or kc.
             #[shown(label = "profile", option = "default-profile", value = Text("PROFILE"))]
             #[stored(int32, tag = "12", since = 1, limits = any, right = Operate)]
-            default_profile: Profile = Profile::Iam,
+            default_profile: JwtProfile = JwtProfile::Iam,
 
             /// Default lifetime of access tokens, for clients that do not set one.
             #[shown(label = "access token lifetime", option = "access-token-lifetime" | "access-token-seconds", value = Seconds)]
@@ -116,17 +116,17 @@ macro_rules! realm_settings {
 
             /// URL of a help page, linked from the sign-in page; an empty value unsets it.
             #[shown(label = "support URL", option = "support-url", value = Text("URL"))]
-            #[stored(string, tag = "26", since = 2, limits = page, right = Administer)]
+            #[stored(string, tag = "26", since = 2, limits = web_url, right = Administer)]
             support_url: String = String::new(),
 
             /// Support email address, shown on the sign-in page; an empty value unsets it.
             #[shown(label = "support email", option = "support-mail", value = Text("ADDRESS"))]
-            #[stored(string, tag = "27", since = 2, limits = mail_address, right = Administer)]
+            #[stored(string, tag = "27", since = 2, limits = email_address, right = Administer)]
             support_mail: String = String::new(),
 
             /// URL of the privacy policy, linked from all pages; an empty value unsets it.
             #[shown(label = "privacy policy", option = "privacy-url", value = Text("URL"))]
-            #[stored(string, tag = "39", since = 2, limits = page, right = Administer)]
+            #[stored(string, tag = "39", since = 2, limits = web_url, right = Administer)]
             privacy_url: String = String::new(),
 
             /// The host name on which clients authenticate with a certificate; it must be one of the realm's host
@@ -257,7 +257,7 @@ macro_rules! realm_settings {
             /// Email address that is notified of new registration requests and requests to join groups; if empty, the
             /// administrators are notified.
             #[shown(label = "request notification email", option = "requests-mail", value = Text("ADDRESS"))]
-            #[stored(string, tag = "50", since = 2, limits = mail_address, right = Administer)]
+            #[stored(string, tag = "50", since = 2, limits = email_address, right = Administer)]
             requests_mail: String = String::new(),
 
             /// Default language of emails, such as de, for users who have not chosen one. If it is set, users are
@@ -293,7 +293,7 @@ macro_rules! realm_settings {
 
             /// Space-separated trust mark types that these members must all have.
             #[shown(label = "required trust marks", option = "federation-required-marks", value = Text("TYPES"))]
-            #[stored(string, tag = "60", since = 3, limits = words, right = Operate)]
+            #[stored(string, tag = "60", since = 3, limits = bounded_text, right = Operate)]
             federation_required_marks: String = String::new(),
 
             /// Space-separated entity IDs of the realm's superiors in federations.

@@ -7,15 +7,15 @@
 //! ```
 
 mod jws;
-mod realm_state;
 mod proof;
+mod realm_state;
 mod refused;
 mod settings;
 mod token;
 mod verifier;
 
-pub use realm_state::NotRead;
 pub use proof::Request;
+pub use realm_state::NotRead;
 pub use refused::Refused;
 pub use settings::Settings;
 pub use token::Token;

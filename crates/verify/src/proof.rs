@@ -52,7 +52,8 @@ impl ReplayCache {
     /// Accepts and records the request's proof if it is valid, unused, and signed by the key with this thumbprint.
     fn accept_dpop_proof(&self, request: &Request<'_>, (token, thumbprint): (&str, &str), now: u64) -> Option<()> {
         let text = request.dpop.filter(|text| text.len() <= 8192)?;
-        let header = jws::parse_header(text).filter(|header| header.get("typ").is_some_and(|kind| kind == "dpop+jwt"))?;
+        let header =
+            jws::parse_header(text).filter(|header| header.get("typ").is_some_and(|kind| kind == "dpop+jwt"))?;
         let jwk = Jwk::deserialize(header.get("jwk").filter(|jwk| jwk.get("d").is_none())?).ok()?;
         let proof: DpopClaims = VerificationKey::new(&jwk, header.get("alg")?)?.verify(text)?;
         let issued_at = std::time::Duration::try_from_secs_f64(proof.iat).ok()?.as_secs();

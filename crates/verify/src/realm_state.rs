@@ -89,10 +89,9 @@ impl KeySet {
 impl RevocationList {
     /// Returns whether a token issued at `revision` is revoked by an entry for any of the keys in `lookup_keys`.
     pub(crate) fn is_revoked(&self, revision: u64, lookup_keys: &[String]) -> bool {
-        lookup_keys
-            .iter()
-            .any(|entry| self.not_before.get(&jws::truncated_sha256(entry.as_bytes(), 16)).is_some_and(|first| revision < *first))
-            || self.lost_revisions.iter().any(|[first, last]| (*first..=*last).contains(&revision))
+        lookup_keys.iter().any(|entry| {
+            self.not_before.get(&jws::truncated_sha256(entry.as_bytes(), 16)).is_some_and(|first| revision < *first)
+        }) || self.lost_revisions.iter().any(|[first, last]| (*first..=*last).contains(&revision))
     }
 }
 
@@ -107,7 +106,9 @@ impl RealmState {
     ) -> Result<Self, NotRead> {
         let (address, (id, secret)) = (settings.address.trim_end_matches('/'), &settings.client);
         let (keys, mut fetched_at) = (KeySet::fetch(http, address).await?, now);
-        let base = old.map(|old| &old.revocations).filter(|list| now.saturating_sub(list.fully_fetched_at) < FULL_FETCH_INTERVAL_SECS);
+        let base = old
+            .map(|old| &old.revocations)
+            .filter(|list| now.saturating_sub(list.fully_fetched_at) < FULL_FETCH_INTERVAL_SECS);
         let since = base.map_or(0, |list| list.position);
         let not_before = base.map(|list| list.not_before.clone()).unwrap_or_default();
         let mut list = RevocationList {
@@ -119,12 +120,14 @@ impl RealmState {
         let mut next = Some(String::new());
         while let Some(cursor) = next {
             let form = [("since", since.to_string()), ("page", cursor.clone())];
-            let text = send_request(http.post(format!("{address}/revocations")).basic_auth(id, Some(secret)).form(&form))
-                .await?
-                .text()
-                .await?;
+            let text =
+                send_request(http.post(format!("{address}/revocations")).basic_auth(id, Some(secret)).form(&form))
+                    .await?
+                    .text()
+                    .await?;
             let page: RevocationPage = keys.verify(&text, &[Some("revocations+jwt")]).ok_or(NotRead::List)?;
-            let matches_request = (&page.iss, &page.aud, page.since, &page.cursor) == (&settings.issuer, id, since, &cursor);
+            let matches_request =
+                (&page.iss, &page.aud, page.since, &page.cursor) == (&settings.issuer, id, since, &cursor);
             if !matches_request || old.is_some_and(|old| page.position < old.revocations.position) {
                 return Err(NotRead::List);
             }
@@ -135,7 +138,8 @@ impl RealmState {
                 list.not_before.entry(lookup_keys).and_modify(|known| *known = first.max(*known)).or_insert(first);
             }
             // Keep the first page's position, because changes made while later pages are fetched come after it.
-            (list.position, list.sector, list.lost_revisions) = (list.position.min(page.position), page.sector, page.lost);
+            (list.position, list.sector, list.lost_revisions) =
+                (list.position.min(page.position), page.sector, page.lost);
             (fetched_at, next) = (fetched_at.min(page.iat.saturating_add(CLOCK_SKEW_SECS)), page.next);
         }
         Ok(Self { keys, revocations: list, fetched_at })

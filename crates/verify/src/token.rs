@@ -11,8 +11,11 @@ pub struct Token(pub(crate) Map<String, Value>);
 fn path_segments(path: &str) -> Option<Vec<&str>> {
     let values: Vec<&str> = path.strip_prefix('/')?.split_terminator('/').collect();
     let is_safe = |segment: &&str| {
-        let has_escape = ["%2e", "%2f", "%5c", "%25", "\\"].iter().any(|part| segment.to_ascii_lowercase().contains(part));
-        !has_escape && !matches!(segment.split(';').next(), Some("" | "." | "..")) && !segment.contains(char::is_control)
+        let has_escape =
+            ["%2e", "%2f", "%5c", "%25", "\\"].iter().any(|part| segment.to_ascii_lowercase().contains(part));
+        !has_escape
+            && !matches!(segment.split(';').next(), Some("" | "." | ".."))
+            && !segment.contains(char::is_control)
     };
     values.iter().all(is_safe).then_some(values)
 }
@@ -53,8 +56,10 @@ impl Token {
     /// The path is written as in a URL. A path with `..`, an empty segment, or an encoded `/` or `.` is never allowed.
     #[must_use]
     pub fn allows(&self, scope: &str, path: &str) -> bool {
-        let mut dirs =
-            self.string_claim("scope").split_whitespace().filter_map(|granted| path_segments(granted.strip_prefix(scope)?.strip_prefix(':')?));
+        let mut dirs = self
+            .string_claim("scope")
+            .split_whitespace()
+            .filter_map(|granted| path_segments(granted.strip_prefix(scope)?.strip_prefix(':')?));
         path_segments(path).is_some_and(|requested| dirs.any(|folder| requested.starts_with(&folder)))
     }
 

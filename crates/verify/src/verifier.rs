@@ -6,8 +6,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use parking_lot::RwLock;
 use serde_json::Value;
 
-use crate::realm_state::{RealmState, NotRead};
-use crate::proof::{Request, ReplayCache};
+use crate::proof::{ReplayCache, Request};
+use crate::realm_state::{NotRead, RealmState};
 use crate::refused::Refused;
 use crate::settings::{CLOCK_SKEW_SECS, Settings};
 use crate::token::Token;
@@ -76,7 +76,8 @@ impl Verifier {
     pub async fn refresh(&self) -> Result<(), NotRead> {
         let _turn = self.0.refresh_lock.lock().await;
         let old = self.0.state.read().clone();
-        let new = RealmState::fetch(&self.0.http, &self.0.settings, old.as_deref(), unix_seconds(SystemTime::now())).await?;
+        let new =
+            RealmState::fetch(&self.0.http, &self.0.settings, old.as_deref(), unix_seconds(SystemTime::now())).await?;
         *self.0.state.write() = Some(Arc::new(new));
         Ok(())
     }
@@ -107,8 +108,9 @@ impl Verifier {
     pub fn check_at(&self, request: &Request<'_>, now: SystemTime) -> Result<Token, Refused> {
         let (VerifierInner { settings, replay_cache, .. }, now) = (&*self.0, unix_seconds(now));
         let max_age = settings.max_list_age.min(settings.max_keys_age).as_secs();
-        let is_fresh =
-            |state: &Arc<RealmState>| now.saturating_sub(state.fetched_at) <= max_age && state.fetched_at <= now + CLOCK_SKEW_SECS;
+        let is_fresh = |state: &Arc<RealmState>| {
+            now.saturating_sub(state.fetched_at) <= max_age && state.fetched_at <= now + CLOCK_SKEW_SECS
+        };
         let state = self.0.state.read().clone().filter(is_fresh).ok_or(Refused::Stale)?;
 
         let (scheme, text) = request
@@ -121,7 +123,8 @@ impl Verifier {
             .keys
             .verify(text, &[None, Some("at+jwt")])
             .filter(|_| is_dpop || scheme.eq_ignore_ascii_case("Bearer"));
-        let token = claims.map(Token).filter(|token| token.string_claim("iss") == settings.issuer).ok_or(Refused::Invalid)?;
+        let token =
+            claims.map(Token).filter(|token| token.string_claim("iss") == settings.issuer).ok_or(Refused::Invalid)?;
         let (revision, lookup_keys) = revocation_keys(&token).ok_or(Refused::Invalid)?;
         let time = |claim| token.0.get(claim).map(Value::as_u64);
         let (Some(Some(expires_at)), Some(not_before)) = (time("exp"), time("nbf").unwrap_or(Some(0))) else {
@@ -132,14 +135,22 @@ impl Verifier {
         }
         // The list identifies users by their IDs in the sector of the verifier's client, so it does not cover the users
         // in tokens of another sector.
-        let is_other_sector =
-            token.string_claim("sector") != state.revocations.sector && token.subject() != token.string_claim("client_id");
-        if is_other_sector || !token.string_claims("aud").any(|audience| settings.audiences.iter().any(|accepted| accepted == audience)) {
+        let is_other_sector = token.string_claim("sector") != state.revocations.sector
+            && token.subject() != token.string_claim("client_id");
+        if is_other_sector
+            || !token
+                .string_claims("aud")
+                .any(|audience| settings.audiences.iter().any(|accepted| accepted == audience))
+        {
             return Err(Refused::Audience);
         }
         if state.revocations.is_revoked(revision, &lookup_keys) {
             return Err(Refused::Revoked);
         }
-        if replay_cache.verify_binding(request, (is_dpop, text), token.0.get("cnf"), now) { Ok(token) } else { Err(Refused::Unproved) }
+        if replay_cache.verify_binding(request, (is_dpop, text), token.0.get("cnf"), now) {
+            Ok(token)
+        } else {
+            Err(Refused::Unproved)
+        }
     }
 }

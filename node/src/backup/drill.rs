@@ -15,7 +15,7 @@ use super::BackupService;
 use super::pack::run_low_priority;
 use super::runner::BoxError;
 use crate::resources::{memory_limit, memory_used};
-use crate::restore::drill::{DRILL_TIMEOUT, DrillRequest, DrillOutcome};
+use crate::restore::drill::{DRILL_TIMEOUT, DrillOutcome, DrillRequest};
 
 /// The drill's directory within the data directory.
 const DRILL_DIR: &str = "restore-drill";
@@ -45,16 +45,24 @@ impl BackupService {
     pub(crate) async fn run_drill(&self, schedule: &BackupSchedule) -> Option<DrillOutcome> {
         let before = self.latest_backup();
         let outcome = self.restore_latest(schedule).await;
-        let outcome = outcome.unwrap_or_else(|error| DrillOutcome { fault: error.to_string(), ..DrillOutcome::default() });
+        let outcome =
+            outcome.unwrap_or_else(|error| DrillOutcome { fault: error.to_string(), ..DrillOutcome::default() });
         (outcome.fault.is_empty() || self.latest_backup() == before).then_some(outcome)
     }
 
     async fn restore_latest(&self, schedule: &BackupSchedule) -> Result<DrillOutcome, BoxError> {
-        let keys =
-            self.source.cluster_keys().ok_or("this node is sealed and cannot decrypt backups without the cluster key")?;
+        let keys = self
+            .source
+            .cluster_keys()
+            .ok_or("this node is sealed and cannot decrypt backups without the cluster key")?;
         let free = memory_limit().saturating_sub(memory_used().unwrap_or_default());
         if free < REQUIRED_MEMORY {
-            return Err(format!("the drill needs {} MiB of memory, but only {} MiB are free", REQUIRED_MEMORY >> 20, free >> 20).into());
+            return Err(format!(
+                "the drill needs {} MiB of memory, but only {} MiB are free",
+                REQUIRED_MEMORY >> 20,
+                free >> 20
+            )
+            .into());
         }
         let request = DrillRequest {
             to: schedule.to.clone(),

@@ -5,14 +5,14 @@ use std::sync::Arc;
 use raft_store_core::StoreRequest;
 use tokio::time::Instant;
 use woad_backup::stream::BackupFrame;
-use woad_backup::{Backup, BackupKeyRing, RetentionPolicy, BackupTarget, BackupUpload, prune, verify};
+use woad_backup::{Backup, BackupKeyRing, BackupTarget, BackupUpload, RetentionPolicy, prune, verify};
 
-use super::timetable::{BackupTimetable, BackupStep};
-use super::pack::{self, FrameReceiver, run_low_priority};
 use super::log_end::LogEnd;
-use super::target;
-use super::runner::{BoxError, BackupWorker};
+use super::pack::{self, FrameReceiver, run_low_priority};
+use super::runner::{BackupWorker, BoxError};
 use super::status::wall_ms;
+use super::target;
+use super::timetable::{BackupStep, BackupTimetable};
 
 impl BackupWorker {
     pub(super) async fn run_full_backups(self: Arc<Self>, mut timetable: BackupTimetable<Backup>) {
@@ -36,21 +36,23 @@ impl BackupWorker {
                         error.to_string()
                     }
                 },
-                BackupStep::Verify(backup) => match run_low_priority(async move || work.verify_and_prune(&backup).await).await {
-                    Ok(None) => {
-                        timetable.record_verified();
-                        self.board.update(|status| status.backup_fault.clear());
-                        continue;
+                BackupStep::Verify(backup) => {
+                    match run_low_priority(async move || work.verify_and_prune(&backup).await).await {
+                        Ok(None) => {
+                            timetable.record_verified();
+                            self.board.update(|status| status.backup_fault.clear());
+                            continue;
+                        }
+                        Ok(Some(damage)) => {
+                            timetable.record_failure(Instant::now());
+                            damage
+                        }
+                        Err(error) => {
+                            timetable.record_verify_error(Instant::now());
+                            error.to_string()
+                        }
                     }
-                    Ok(Some(damage)) => {
-                        timetable.record_failure(Instant::now());
-                        damage
-                    }
-                    Err(error) => {
-                        timetable.record_verify_error(Instant::now());
-                        error.to_string()
-                    }
-                },
+                }
             };
             tracing::warn!(error = message, place = self.schedule.to, "a scheduled backup failed and will be retried");
             self.board.update(|status| status.backup_fault = message);
@@ -88,7 +90,9 @@ impl BackupWorker {
         let name = &backup.manifest.name;
         match verify(&target, backup, &keys, |_, _| ()).await {
             Ok(_) => {}
-            Err(error) if error.is_damage() => return Ok(Some(format!("the latest backup cannot be restored: {error}"))),
+            Err(error) if error.is_damage() => {
+                return Ok(Some(format!("the latest backup cannot be restored: {error}")));
+            }
             Err(error) => return Err(format!("the latest backup cannot be read back: {error}").into()),
         }
         let ms = backup.manifest.about.time_ms;
@@ -109,7 +113,12 @@ impl BackupWorker {
         }
     }
 
-    async fn prune_old(&self, target: &BackupTarget, keys: &BackupKeyRing, verified: Option<&str>) -> Result<(), BoxError> {
+    async fn prune_old(
+        &self,
+        target: &BackupTarget,
+        keys: &BackupKeyRing,
+        verified: Option<&str>,
+    ) -> Result<(), BoxError> {
         let keep_for_ms = self.schedule.keep_for_seconds.map(|seconds| seconds.saturating_mul(1000));
         let policy = RetentionPolicy { keep: Some(self.schedule.keep), keep_for_ms };
         self.fence().await;
@@ -118,7 +127,11 @@ impl BackupWorker {
             tracing::info!(name = removed.name, why = removed.why, "an old backup was removed");
         }
         for retained in &pruned.refused {
-            tracing::info!(name = retained.name, why = retained.why, "an old backup was kept because the backup target did not delete it");
+            tracing::info!(
+                name = retained.name,
+                why = retained.why,
+                "an old backup was kept because the backup target did not delete it"
+            );
         }
         Ok(())
     }
@@ -139,7 +152,10 @@ impl BackupWorker {
 }
 
 /// Writes every part and returns the manifest, which is the last object.
-async fn write_parts(upload: &mut BackupUpload, frames: &mut FrameReceiver) -> Result<woad_backup::BackupObject, BoxError> {
+async fn write_parts(
+    upload: &mut BackupUpload,
+    frames: &mut FrameReceiver,
+) -> Result<woad_backup::BackupObject, BoxError> {
     let mut manifest = None;
     while let Some(frame) = frames.recv().await {
         if let BackupFrame::Object(object, _) = frame?

@@ -17,7 +17,8 @@ impl LogEnd {
     /// Returns the end of the saved log that follows `backup`.
     pub(super) fn after_backup(incarnation: &IncarnationBackups, backup: &Backup) -> Self {
         let metadata = &backup.manifest.about;
-        let last = incarnation.segments_after(metadata.index).segments.last().map(|last| (last.last_index, last.last_ms));
+        let last =
+            incarnation.segments_after(metadata.index).segments.last().map(|last| (last.last_index, last.last_ms));
         let (index, ms) = last.unwrap_or((metadata.index, metadata.time_ms));
         Self { index, ms, has_gap: false }
     }

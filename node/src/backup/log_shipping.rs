@@ -9,9 +9,9 @@ use woad_backup::{SegmentMetadata, pack_segment};
 use woad_identity::settings;
 
 use super::pack;
-use super::target;
-use super::runner::{BoxError, BackupWorker};
+use super::runner::{BackupWorker, BoxError};
 use super::status::wall_ms;
+use super::target;
 
 /// The maximum plaintext size of a log segment.
 const MAX_SEGMENT_BYTES: usize = 16 * 1024 * 1024;
@@ -48,7 +48,8 @@ impl BackupWorker {
 
     async fn is_schedule_current(&self) -> Result<bool, BoxError> {
         let request = StoreRequest::new("job:backup");
-        let current = self.store.view(&request, Freshness::Local, |view| Ok(settings::load_current(view)?.backup)).await?;
+        let current =
+            self.store.view(&request, Freshness::Local, |view| Ok(settings::load_current(view)?.backup)).await?;
         Ok(current.value.as_ref() == Some(&self.schedule))
     }
 

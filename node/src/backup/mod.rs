@@ -1,19 +1,19 @@
 //! Scheduled and on-demand backups of the cluster, created by this node.
 
-mod timetable;
-mod pack;
 mod drill;
 mod full;
-mod scheduler;
 mod log_end;
-mod metrics;
-mod target;
-mod runner;
 mod log_shipping;
-mod target_probe;
+mod metrics;
+mod pack;
+mod runner;
+mod scheduler;
 mod status;
+mod target;
+mod target_probe;
 #[cfg(test)]
 pub(crate) mod testing;
+mod timetable;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -33,11 +33,11 @@ use woad_identity::settings::BackupSchedule;
 use zeroize::Zeroizing;
 
 use crate::store::{ClusterMember, StoreOptions};
-use target_probe::ProbeCache;
 use status::StatusBoard;
+use target_probe::ProbeCache;
 
-pub use scheduler::BackupScheduler;
 pub use metrics::BackupMetrics;
+pub use scheduler::BackupScheduler;
 pub(crate) use target::{BackupTargetError, open_checked as open_place};
 
 /// Creates backups from the node's own store.
@@ -61,7 +61,11 @@ impl BackupService {
     ///
     /// # Errors
     /// When the scheduler's threads cannot be spawned.
-    pub fn start_scheduler(&self, member: Arc<dyn ClusterMember>, metrics: BackupMetrics) -> std::io::Result<BackupScheduler> {
+    pub fn start_scheduler(
+        &self,
+        member: Arc<dyn ClusterMember>,
+        metrics: BackupMetrics,
+    ) -> std::io::Result<BackupScheduler> {
         self.remove_drill_dir();
         BackupScheduler::start(member, self.source.clone(), Arc::clone(&self.status_board), metrics)
     }
@@ -87,7 +91,8 @@ impl BackupService {
 
     async fn start_backup(&self, request: &StoreRequest, recipients: &[String]) -> Result<BackupStream, BackupError> {
         let parse = |text: &String| {
-            text.parse::<AgeRecipient>().map_err(|error| BackupError::InvalidRecipient(format!("recipient {text:?}: {error}")))
+            text.parse::<AgeRecipient>()
+                .map_err(|error| BackupError::InvalidRecipient(format!("recipient {text:?}: {error}")))
         };
         let recipients: Vec<AgeRecipient> = recipients.iter().map(parse).collect::<Result<_, _>>()?;
         let keys = target::key_ring(&self.source).map_err(|_| BackupError::Sealed)?;

@@ -7,11 +7,11 @@ use std::time::SystemTime;
 
 use bytes::Bytes;
 use futures::StreamExt as _;
-use raft_store::backup::{CopyPosition, StatePiece, StateCopy};
+use raft_store::backup::{CopyPosition, StateCopy, StatePiece};
 use tokio::sync::{mpsc, oneshot};
 use woad_admin::BackupStream;
 use woad_backup::stream::BackupFrame;
-use woad_backup::{BackupMetadata, BackupKeyRing, PackError, BackupPacker, AgeRecipient};
+use woad_backup::{AgeRecipient, BackupKeyRing, BackupMetadata, BackupPacker, PackError};
 use woad_http::services::{RandomError, RandomSource as _, SystemRandom};
 
 /// The number of packed objects queued for the consumer. These and the object being packed make up a backup's memory

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use raft_store::backup::BackupSource;
 use raft_store_core::cluster::ClusterControl;
-use raft_store_core::{StoreRequest, Store};
+use raft_store_core::{Store, StoreRequest};
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -13,11 +13,11 @@ use woad_backup::{Backup, BackupTarget};
 use woad_identity::Caller;
 use woad_identity::settings::{self, BackupSchedule, save_backup_mark};
 
-use super::timetable::BackupTimetable;
-use super::pack::run_low_priority;
 use super::log_end::LogEnd;
-use super::target;
+use super::pack::run_low_priority;
 use super::status::{StatusBoard, initial_status};
+use super::target;
+use super::timetable::BackupTimetable;
 use crate::leadership::Leadership;
 
 /// The maximum delay between attempts to inspect the target. No log is saved until an attempt succeeds.

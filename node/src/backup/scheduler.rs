@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use raft_store::backup::BackupSource;
-use raft_store_core::{Freshness, StoreRequest, Store};
+use raft_store_core::{Freshness, Store, StoreRequest};
 use tokio::runtime::Runtime;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use woad_admin::{BackupStatus, NodeQuery};
@@ -100,7 +100,8 @@ impl SchedulerTask {
                 drop(runner.take());
                 let (source, control) = (self.source.clone(), self.member.control());
                 let (store, board) = (self.store.clone(), Arc::clone(&self.board));
-                runner = Some(ScheduleRunner::start(source, store, control, leadership.clone(), schedule.clone(), board));
+                runner =
+                    Some(ScheduleRunner::start(source, store, control, leadership.clone(), schedule.clone(), board));
             }
             self.board.record_drills(&drills);
             let status = self.board.get();
@@ -116,9 +117,9 @@ impl SchedulerTask {
     /// Reads the schedule and the results of restore drills. Returns `None` if they cannot be read now.
     async fn load_settings(&self) -> Option<(Option<BackupSchedule>, DrillStatus)> {
         let request = StoreRequest::new("job:backup");
-        let read = self
-            .store
-            .view(&request, Freshness::Local, |view| Ok((settings::load_current(view)?.backup, settings::load_drill_status(view)?)));
+        let read = self.store.view(&request, Freshness::Local, |view| {
+            Ok((settings::load_current(view)?.backup, settings::load_drill_status(view)?))
+        });
         read.await.ok().map(|result| result.value)
     }
 

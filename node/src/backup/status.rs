@@ -32,7 +32,13 @@ pub(super) fn initial_status(previous: Option<BackupStatus>, node: u64, place: &
 /// Returns the problems that need an operator's attention.
 pub(super) fn findings(status: &BackupStatus) -> Vec<HealthFinding> {
     let seconds = status.failing_since_ms.map(|since| wall_ms().saturating_sub(since) / 1000);
-    let finding = |code, what, remedy: &str| HealthFinding { code, node: None, message: what, remedy: remedy.to_owned(), seconds };
+    let finding = |code, what, remedy: &str| HealthFinding {
+        code,
+        node: None,
+        message: what,
+        remedy: remedy.to_owned(),
+        seconds,
+    };
     let place = &status.place;
     let backup = (!status.backup_fault.is_empty()).then(|| {
         finding(

@@ -4,7 +4,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use raft_store::backup::BackupSource;
-use woad_backup::{BackupKey, CredentialsFile, BackupKeyRing, AgeRecipient, BackupTarget, TargetError, TargetErrorKind};
+use woad_backup::{
+    AgeRecipient, BackupKey, BackupKeyRing, BackupTarget, CredentialsFile, TargetError, TargetErrorKind,
+};
 use woad_identity::settings::BackupSchedule;
 
 /// An error that prevents saving to the backup target.
@@ -42,9 +44,9 @@ fn systemd_sandbox_hint(error: &TargetError) -> Option<String> {
         TargetErrorKind::DirectoryNotFound | TargetErrorKind::Io(_) if within(&["/tmp", "/var/tmp"]) => {
             Some("; the service has a private /tmp: use another directory, such as one in /srv".to_owned())
         }
-        TargetErrorKind::DirectoryNotFound | TargetErrorKind::Io(_) if within(&["/home", "/root"]) => {
-            Some("; the service has no access to home directories: use another directory, such as one in /srv".to_owned())
-        }
+        TargetErrorKind::DirectoryNotFound | TargetErrorKind::Io(_) if within(&["/home", "/root"]) => Some(
+            "; the service has no access to home directories: use another directory, such as one in /srv".to_owned(),
+        ),
         TargetErrorKind::Io(error) if error.kind() == io::ErrorKind::ReadOnlyFilesystem => {
             let dir = if path.is_dir() { path } else { path.parent()? };
             Some(format!(

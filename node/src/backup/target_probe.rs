@@ -84,7 +84,9 @@ pub(super) async fn ensure_shared(control: &dyn ClusterControl, schedule: &Backu
             responses.iter().filter_map(|(node, text)| Some((node.0, serde_json::from_str(text).ok()?))).collect();
         let is_pending = outcomes.iter().any(|(_, outcome)| *outcome == ProbeOutcome::Looking);
         if !is_pending || started.elapsed() >= PROBE_TIMEOUT {
-            return outcomes.iter().try_for_each(|(node, outcome)| check_same_target(&marker, &schedule.to, *node, outcome));
+            return outcomes
+                .iter()
+                .try_for_each(|(node, outcome)| check_same_target(&marker, &schedule.to, *node, outcome));
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
@@ -111,7 +113,7 @@ mod tests {
         let check = |outcome: &ProbeOutcome| check_same_target("a", "/backups", 3, outcome);
         assert_eq!(check(&ProbeOutcome::Mark(Some("a".to_owned()))), Ok(()));
         for other in [Some("b".to_owned()), None] {
-            assert!(check(&ProbeOutcome::Mark(other)).unwrap_err().contains("another folder on node 3"));
+            assert!(check(&ProbeOutcome::Mark(other)).unwrap_err().contains("a different directory on node 3"));
         }
         assert!(check(&ProbeOutcome::Fault("no such file".to_owned())).unwrap_err().contains("no such file"));
         assert!(check(&ProbeOutcome::Looking).is_err());

@@ -1,6 +1,9 @@
 //! A backup target with backups and log segments, for unit tests.
 
-use woad_backup::{BackupMetadata, BackupKey, BackupKeyRing, IncarnationBackups, BackupPacker, SegmentMetadata, BackupTarget, BackupUpload, pack_segment};
+use woad_backup::{
+    BackupKey, BackupKeyRing, BackupMetadata, BackupPacker, BackupTarget, BackupUpload, IncarnationBackups,
+    SegmentMetadata, pack_segment,
+};
 
 const CLUSTER: &str = "c";
 

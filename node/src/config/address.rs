@@ -64,15 +64,15 @@ mod tests {
             ("*:7443", "; for all addresses write [::]:7443"),
             ("localhost:8443", "; write 127.0.0.1:8443"),
             ("iam.example.org:8443", "; host names are not resolved: use an IP address of this machine"),
-            ("127.9.1.1", "; it lacks the port, as in 127.9.1.1:8443"),
-            ("[2001:db8::1]", "; it lacks the port, as in [2001:db8::1]:8443"),
-            ("2001:db8::1:8443", "; it lacks the port, as in [2001:db8::1:8443]:8443"),
-            ("2001:db8:1:2:3:4:5:6:8443", "; an IPv6 address stands in brackets: [2001:db8:1:2:3:4:5:6]:8443"),
+            ("127.9.1.1", "; add the port, as in 127.9.1.1:8443"),
+            ("[2001:db8::1]", "; add the port, as in [2001:db8::1]:8443"),
+            ("2001:db8::1:8443", "; add the port, as in [2001:db8::1:8443]:8443"),
+            ("2001:db8:1:2:3:4:5:6:8443", "; enclose an IPv6 address in brackets: [2001:db8:1:2:3:4:5:6]:8443"),
             ("127.0.0.1:99999", ", such as 127.0.0.1:8443"),
             ("8443", ", such as 127.0.0.1:8443"),
             ("", ", such as 127.0.0.1:8443"),
         ] {
-            assert_eq!(parse(text), Err(format!("`{text}` is no address:port{advice}")));
+            assert_eq!(parse(text), Err(format!("`{text}` is not an address:port{advice}")));
         }
     }
 }

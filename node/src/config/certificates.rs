@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{HttpsConfig, ConfigReport, address};
+use super::{ConfigReport, HttpsConfig, address};
 
 /// Client certificates with which users, their proxies and grid hosts authenticate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -62,8 +62,10 @@ impl CertificatesConfig {
             }
         }
         if !self.listen.is_empty() && https.plain {
-            report
-                .error("certificates.listen", "requires https.certificate and https.key; with https.plain, use certificates.forwarded");
+            report.error(
+                "certificates.listen",
+                "requires https.certificate and https.key; with https.plain, use certificates.forwarded",
+            );
         }
         if self.public_port == Some(0) {
             report.error("certificates.public_port", "0 is not a valid port");

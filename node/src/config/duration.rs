@@ -27,7 +27,9 @@ impl<'de> Deserialize<'de> for ConfigDuration {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = Cow::<str>::deserialize(deserializer)?;
         let duration = humantime::parse_duration(&text);
-        duration.map(Self).map_err(|_| de::Error::custom(format!("`{text}` is not a duration; expected a value such as `10s`")))
+        duration
+            .map(Self)
+            .map_err(|_| de::Error::custom(format!("`{text}` is not a duration; expected a value such as `10s`")))
     }
 }
 

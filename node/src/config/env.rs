@@ -55,7 +55,9 @@ fn is_ignored(name: &str) -> bool {
 }
 
 /// Returns all settings in an environment, sorted by variable name. Variables of other programs are ignored.
-pub(super) fn parse_settings(env: impl IntoIterator<Item = (OsString, OsString)>) -> Result<Vec<EnvSetting>, EnvVarError> {
+pub(super) fn parse_settings(
+    env: impl IntoIterator<Item = (OsString, OsString)>,
+) -> Result<Vec<EnvSetting>, EnvVarError> {
     let mut settings = Vec::new();
     for (name, text) in env {
         let name = name.to_string_lossy().into_owned();

@@ -141,7 +141,9 @@ impl HttpsConfig {
         match pem::parse_certified_key(&chain, &secret) {
             Ok(certified) => match certified.days_left(std::time::SystemTime::now()) {
                 days_left if days_left < 0 => report.warning("https.certificate", "has expired"),
-                days_left => report.info("https.certificate", format!("{} ({days_left} days left)", certificate.display())),
+                days_left => {
+                    report.info("https.certificate", format!("{} ({days_left} days left)", certificate.display()))
+                }
             },
             Err(error) => report.error(error.config_key(), error.to_string()),
         }

@@ -141,7 +141,8 @@ impl LimitsConfig {
             report.error("limits.disk_hard_bytes", "is more than limits.disk_soft_bytes");
         }
         if self.memory_mib != 0 && self.memory_mib < MIN_MEMORY_MIB {
-            report.error("limits.memory_mib", format!("{} is neither 0 nor at least {MIN_MEMORY_MIB}", self.memory_mib));
+            report
+                .error("limits.memory_mib", format!("{} is neither 0 nor at least {MIN_MEMORY_MIB}", self.memory_mib));
         }
     }
 }

@@ -71,8 +71,10 @@ pub fn load(
             section.insert(key, value);
         }
     }
-    Config::deserialize(table)
-        .map_err(|error| ConfigLoadError::Variable { name: "configuration".to_owned(), message: to_single_line(error.message()) })
+    Config::deserialize(table).map_err(|error| ConfigLoadError::Variable {
+        name: "configuration".to_owned(),
+        message: to_single_line(error.message()),
+    })
 }
 
 fn read_file(path: &Path) -> Result<Table, ConfigLoadError> {

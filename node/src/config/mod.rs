@@ -6,6 +6,7 @@
 mod address;
 mod certificates;
 mod cluster;
+mod duration;
 mod env;
 mod https;
 mod limits;
@@ -18,7 +19,6 @@ mod outgoing;
 mod peer;
 mod report;
 mod secret;
-mod duration;
 mod voms;
 
 use schemars::JsonSchema;
@@ -26,12 +26,13 @@ use serde::{Deserialize, Serialize};
 
 pub use certificates::CertificatesConfig;
 pub use cluster::ClusterConfig;
+pub use duration::ConfigDuration;
 pub use env::{EnvVarError, PREFIX};
 pub(crate) use env::{SCHEMA, allows_type, variable_name};
 pub use https::{ForwardedHeaderConfig, HttpsConfig, TrustedProxy};
 pub use limits::LimitsConfig;
-pub use load::{DEFAULT_FILE, ConfigLoadError, load};
-pub use log::{LogFormat, LogConfig};
+pub use load::{ConfigLoadError, DEFAULT_FILE, load};
+pub use log::{LogConfig, LogFormat};
 pub use mail::{EmailConfig, SmtpSecurity};
 pub use node::NodeConfig;
 pub use operations::{MAX_OPERATOR_TOKEN, MIN_OPERATOR_TOKEN, OperationsConfig, parse_operator_token};
@@ -39,7 +40,6 @@ pub use outgoing::OutgoingConfig;
 pub use peer::PeerConfig;
 pub use report::{ConfigFinding, ConfigReport, Severity, read_bounded};
 pub use secret::SecretText;
-pub use duration::ConfigDuration;
 pub use voms::VomsConfig;
 
 /// The complete configuration of a node.

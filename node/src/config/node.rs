@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{ConfigReport, ConfigDuration};
+use super::{ConfigDuration, ConfigReport};
 
 /// A longer delay indicates a mistaken unit rather than a slow disk.
 const MAX_FSYNC_DELAY: ConfigDuration = ConfigDuration(std::time::Duration::from_secs(1));

@@ -29,7 +29,9 @@ impl OutgoingConfig {
         let Some(path) = &self.authorities else { return };
         let Some(pem) = report.read_file(KEY, path) else { return };
         match CertificateDer::pem_slice_iter(&pem).collect::<Result<Vec<_>, _>>() {
-            Ok(certificates) if !certificates.is_empty() => report.info(KEY, format!("{} ({})", path.display(), certificates.len())),
+            Ok(certificates) if !certificates.is_empty() => {
+                report.info(KEY, format!("{} ({})", path.display(), certificates.len()))
+            }
             _ => report.error(KEY, format!("{}: does not contain valid PEM certificates", path.display())),
         }
     }

@@ -102,7 +102,13 @@ impl ConfigReport {
         self.read_private_file(key, path, KEY_FORBIDDEN_MODE, "0600")
     }
 
-    fn read_private_file(&mut self, key: &str, path: &Path, forbidden: u32, max_mode: &str) -> Option<Zeroizing<Vec<u8>>> {
+    fn read_private_file(
+        &mut self,
+        key: &str,
+        path: &Path,
+        forbidden: u32,
+        max_mode: &str,
+    ) -> Option<Zeroizing<Vec<u8>>> {
         let bytes = self.read_file(key, path)?;
         let mode = fs::metadata(path).map(|meta| meta.permissions().mode() & 0o7777).ok()?;
         if mode & forbidden != 0 {

@@ -4,9 +4,9 @@ use std::io::{self, Write as _};
 use std::path::Path;
 use std::time::Duration;
 
-use super::settings::{DevSettings, CLIENT_ID};
-use super::env_file::EnvFile;
 use super::data_dir::DevDataDir;
+use super::env_file::EnvFile;
+use super::settings::{CLIENT_ID, DevSettings};
 use super::{DevError, seed};
 
 /// The number of redirect URI paths per terminal line.

@@ -6,7 +6,7 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use super::DevError;
-use super::settings::{DevSettings, CLIENT_ID};
+use super::settings::{CLIENT_ID, DevSettings};
 
 /// The first line of generated files. A file without it is never replaced.
 const HEADER_LINE: &str = "# Written by `woad dev`, which removes this file when it ends.\n";

@@ -4,14 +4,14 @@
 //! it is opened. It reads neither a configuration file nor the environment, so no settings of a real server can leak
 //! in.
 
-mod settings;
+mod banner;
+mod data_dir;
 mod env_file;
 mod error;
-mod data_dir;
 mod opener;
 mod ports;
-mod banner;
 mod seed;
+mod settings;
 
 use std::io::{self, Write as _};
 use std::net::{Ipv4Addr, SocketAddr};
@@ -23,15 +23,15 @@ use clap::Args;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
-pub use error::DevError;
 pub use data_dir::ensure_not_dev_dir;
+pub use error::DevError;
 
-use self::settings::DevSettings;
-use self::env_file::EnvFile;
 use self::data_dir::DevDataDir;
+use self::env_file::EnvFile;
 use self::opener::DevOpener;
 use self::seed::SeedData;
-use crate::config::{Config, LogFormat, LogConfig, PeerConfig};
+use self::settings::DevSettings;
+use crate::config::{Config, LogConfig, LogFormat, PeerConfig};
 use crate::runtime::{self, NodeControls};
 use crate::store;
 
@@ -91,9 +91,8 @@ pub async fn run(args: &DevArgs) -> Result<(), DevError> {
         result = &mut node => return result.map_err(DevError::from),
         () = serving.notified() => {}
     }
-    let announced = env_file
-        .write(&settings)
-        .and_then(|()| banner::print(&settings, &dir, &socket, &env_file, started.elapsed()));
+    let announced =
+        env_file.write(&settings).and_then(|()| banner::print(&settings, &dir, &socket, &env_file, started.elapsed()));
     if announced.is_err() {
         stop.cancel();
     }

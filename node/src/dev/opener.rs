@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::seed::SeedData;
 use crate::config::SecretText;
-use crate::store::{BundleText, ClusterMember, StoreOpenError, StoreOpener, OpenFuture, StoreOptions, DataDirState};
+use crate::store::{BundleText, ClusterMember, DataDirState, OpenFuture, StoreOpenError, StoreOpener, StoreOptions};
 
 /// An opener that initialises a cluster automatically if there is none.
 pub(super) struct DevOpener {

@@ -1,19 +1,19 @@
 //! The realm, users, groups and client of `woad dev`, created in one transaction.
 
-use raft_store_core::{AbortError, Freshness, StoreRequest, Store, Tx};
+use raft_store_core::{AbortError, Freshness, Store, StoreRequest, Tx};
 use tokio::task::{JoinHandle, spawn_blocking};
 use woad_identity::access::{Permission, authorize_read};
 use woad_identity::client::{self, ClientPatch, NewClient};
 use woad_identity::group::{self, NewGroup};
 use woad_identity::keys::{GeneratedKey, SigningAlg, generate};
 use woad_identity::password::{HashParams, PasswordHash, hash};
-use woad_identity::realm::{self, HostName, Issuer, NewRealm, ClientRegistrationPolicy, Settings};
-use woad_identity::step::{self, TransactionStep as _, HandlerError};
+use woad_identity::realm::{self, ClientRegistrationPolicy, HostName, Issuer, NewRealm, Settings};
+use woad_identity::step::{self, HandlerError, TransactionStep as _};
 use woad_identity::user::{self, Email, NameParts, NewUser, Provenance, UserPatch};
 use woad_identity::{Caller, ClientId, DomainError, GroupId, Kid, RealmId, UserId};
 
 use super::DevError;
-use super::settings::{DevSettings, CLIENT_ID, random_bytes};
+use super::settings::{CLIENT_ID, DevSettings, random_bytes};
 
 /// The realm ID.
 pub(super) const REALM: &str = "dev";
@@ -110,15 +110,18 @@ impl SeedData {
     pub(super) async fn apply(&self, store: &Store, prepared: Option<PreparationTask>) -> Result<(), DevError> {
         let id = RealmId::parse(REALM)?;
         let request = StoreRequest::new("dev");
-        let existing = store.view(&request, Freshness::Linearizable, |view| Ok(realm::get(view, &id)?.is_some())).await?;
+        let existing =
+            store.view(&request, Freshness::Linearizable, |view| Ok(realm::get(view, &id)?.is_some())).await?;
         if existing.value {
             return self.add_redirect_uris(store, &id).await;
         }
         let secrets = prepared.unwrap_or_else(|| self.prepare()).await??;
         let new = self.build_realm(id)?;
-        let (secret_key, user, second) = (random_bytes()?, UserId::from_random(random_bytes()?), UserId::from_random(random_bytes()?));
+        let (secret_key, user, second) =
+            (random_bytes()?, UserId::from_random(random_bytes()?), UserId::from_random(random_bytes()?));
         let (team, leads) = (GroupId::from_random(random_bytes()?), GroupId::from_random(random_bytes()?));
-        let client = NewClient { id: ClientId::parse(CLIENT_ID)?, fields: self.build_client(), dynamically_registered: false };
+        let client =
+            NewClient { id: ClientId::parse(CLIENT_ID)?, fields: self.build_client(), dynamically_registered: false };
         let secret = self.settings.secret()?;
         let caller = Caller::system();
         let seeded = store.transact(&request, |tx| {
@@ -157,7 +160,8 @@ impl SeedData {
                 let Some(realm) = realm::get(tx, id)? else { return Ok(()) };
                 let existing = authorize_read(tx, id, &caller, Permission::ReadRealm)?.client(&client)?;
                 let Some(mut uris) = existing.map(|existing| existing.row.redirect_uris) else { return Ok(()) };
-                let missing: Vec<String> = self.redirect_uris.iter().filter(|uri| !uris.contains(uri)).cloned().collect();
+                let missing: Vec<String> =
+                    self.redirect_uris.iter().filter(|uri| !uris.contains(uri)).cloned().collect();
                 if !missing.is_empty() {
                     uris.extend(missing);
                     let patch = ClientPatch { redirect_uris: Some(uris), ..ClientPatch::default() };

@@ -50,12 +50,14 @@ impl DevSettings {
     /// Loads the settings stored in the directory, or generates new ones and stores them there.
     pub(super) fn load_or_create(dir: &DevDataDir, args: &DevArgs) -> Result<Self, DevError> {
         if let Some(bytes) = dir.read_settings()? {
-            let stored: Self = serde_json::from_slice(&bytes).map_err(|error| dir.marker_error(io::Error::other(error)))?;
+            let stored: Self =
+                serde_json::from_slice(&bytes).map_err(|error| dir.marker_error(io::Error::other(error)))?;
             stored.ensure_matches_args(dir, args)?;
             return Ok(stored);
         }
         let user = args.user.as_deref().unwrap_or(DEFAULT_USER);
-        let user = UserName::parse(user).map_err(|reason| DevError::InvalidUser(user.to_owned(), reason))?.as_str().to_owned();
+        let user =
+            UserName::parse(user).map_err(|reason| DevError::InvalidUser(user.to_owned(), reason))?.as_str().to_owned();
         let new = Self {
             port: ports::choose(args.port.unwrap_or(DEFAULT_PORT))?,
             second: SECOND_USER_NAMES.into_iter().find(|name| !name.eq_ignore_ascii_case(&user)).map(str::to_owned),
@@ -77,7 +79,9 @@ impl DevSettings {
         let user = user.map(|requested| ("user", requested, self.user.clone()));
         match port.or(user) {
             None => Ok(()),
-            Some((option, requested, stored)) => Err(DevError::OptionConflict { option, requested, stored, path: dir.path().to_owned() }),
+            Some((option, requested, stored)) => {
+                Err(DevError::OptionConflict { option, requested, stored, path: dir.path().to_owned() })
+            }
         }
     }
 

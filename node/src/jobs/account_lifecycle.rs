@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant, SystemTime};
 
 use raft_store_core::{Freshness, StoreError, StoredRecord, TxDecision, View};
-use woad_enrolment::lifecycle::{self, DueAction, LifecycleActionError, ExpiryTally};
+use woad_enrolment::lifecycle::{self, DueAction, ExpiryTally, LifecycleActionError};
 use woad_identity::expiry::LifecycleSubject;
 use woad_identity::outbox::{self, OutboxError};
 use woad_identity::realm::{self, Realms};
@@ -187,7 +187,7 @@ async fn apply_step(ctx: &JobContext, realm: &StoredRecord<Realms>, due: &DueAct
 mod tests {
     use raft_store_core::Timestamp;
     use raft_store_core::memory::MemoryStore;
-    use woad_identity::outbox::{MessageKind, LimitChange, Priority, Queue, MessageState};
+    use woad_identity::outbox::{LimitChange, MessageKind, MessageState, Priority, Queue};
     use woad_identity::realm::Realm;
     use woad_identity::user::{Email, User, Users};
     use woad_identity::{Caller, RealmId, UserId, domain, user};
@@ -275,8 +275,13 @@ mod tests {
             let limit = LimitChange { queue: Queue::emails(&realm), rejects };
             memory.run(|tx| outbox::apply_limit_change(tx, &limit)).unwrap();
             LifecycleJob::default().run_round(&ctx).await;
-            let written = memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 9, &Caller::system())).unwrap();
-            assert_eq!((count_active_users(&memory), ctx.metrics.held_realms(LifecycleJob::NAME), written.len()), (1, held, emails));
+            let written = memory
+                .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 9, &Caller::system()))
+                .unwrap();
+            assert_eq!(
+                (count_active_users(&memory), ctx.metrics.held_realms(LifecycleJob::NAME), written.len()),
+                (1, held, emails)
+            );
         }
     }
 
@@ -286,7 +291,9 @@ mod tests {
         run_now(&memory).await;
         memory.set_now(NOW.plus_ms(7 * DAY_MS));
         assert_eq!((run_now(&memory).await, count_active_users(&memory)), (0, 10));
-        let emails = memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 9, &Caller::system())).unwrap();
+        let emails = memory
+            .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 9, &Caller::system()))
+            .unwrap();
         assert!(emails.is_empty(), "nobody here has an address");
     }
 }

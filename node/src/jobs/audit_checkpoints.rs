@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::{AbortError, AuditChain, Freshness, StoreError, View};
-use woad_identity::audit::{self, CheckpointTask, CheckpointAction};
+use woad_identity::audit::{self, CheckpointAction, CheckpointTask};
 use woad_identity::realm;
 
 use super::{Job, JobContext};

@@ -46,9 +46,9 @@ async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, Stor
 mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Timestamp, TxDecision};
-    use woad_identity::outbox::{MessageKind, LimitChange, Queue, MessageState};
-    use woad_identity::realm::{Realm, Realms};
     use woad_identity::aup::{AupPatch, set};
+    use woad_identity::outbox::{LimitChange, MessageKind, MessageState, Queue};
+    use woad_identity::realm::{Realm, Realms};
     use woad_identity::user::{Email, User, Users};
     use woad_identity::{Caller, UserId};
 
@@ -73,7 +73,8 @@ mod tests {
     }
 
     fn recipients(memory: &MemoryStore) -> Vec<String> {
-        let emails = memory.with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &Caller::system()));
+        let emails = memory
+            .with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &Caller::system()));
         emails.unwrap().into_iter().map(|email| email.row.to).collect()
     }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use raft_store_core::{StoreRequest, Store};
+use raft_store_core::{Store, StoreRequest};
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::{Caller, RealmId};
@@ -94,6 +94,9 @@ impl JobContext {
         let services = Services::new(Store::new(Arc::<raft_store_core::memory::MemoryStore>::clone(memory)), metrics);
         let dispatcher = Arc::new(MessageDispatcher::new(None, Arc::new(woad_outgoing::OutgoingClient::new([], None))));
         let leadership = Leadership::new(services.store.clone(), || true);
-        Self { job, ..Self::new(services, 1, leadership, JobMetrics::new().unwrap(), dispatcher, CancellationToken::new()) }
+        Self {
+            job,
+            ..Self::new(services, 1, leadership, JobMetrics::new().unwrap(), dispatcher, CancellationToken::new())
+        }
     }
 }

@@ -40,7 +40,8 @@ impl Job for DigestJob {
                 continue;
             }
             let Ok(random) = ctx.services.random() else { return ctx.record_failure() };
-            let queued = ctx.store().transact(&ctx.request(), |tx| digest::send_digest(tx, &realm, &digest, random)).await;
+            let queued =
+                ctx.store().transact(&ctx.request(), |tx| digest::send_digest(tx, &realm, &digest, random)).await;
             match queued {
                 Ok(queued) if queued.value => ctx.record_success(),
                 // Too many emails are queued. The next round retries.

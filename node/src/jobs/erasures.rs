@@ -52,7 +52,8 @@ async fn erase_user(ctx: &JobContext, user_key: &(RealmId, UserId)) -> Result<()
             ScanOutcome::Finished => return Ok(()),
         };
         loop {
-            let applied = ctx.store().transact(&request, |tx| erasure::apply_step(tx, user_key, &step, &caller)).await?;
+            let applied =
+                ctx.store().transact(&request, |tx| erasure::apply_step(tx, user_key, &step, &caller)).await?;
             ctx.record_success();
             if applied.value == StepOutcome::Next || ctx.is_cancelled() {
                 break;
@@ -106,13 +107,18 @@ mod tests {
                 tx.put::<ErasedUsers>((realm.clone(), called), ErasedUser { traces, ..ErasedUser::default() })?
                     .unwrap();
                 for (key, created_id) in [(1, gone), (2, called)] {
-                    let record = IdempotencyRecord { created_id: created_id.to_string(), expires_ms: u64::MAX, ..IdempotencyRecord::default() };
+                    let record = IdempotencyRecord {
+                        created_id: created_id.to_string(),
+                        expires_ms: u64::MAX,
+                        ..IdempotencyRecord::default()
+                    };
                     tx.put::<IdempotencyRecords>((realm.to_string(), [key; 32]), record)?.unwrap();
                 }
                 Ok(TxDecision::Commit(()))
             })
             .unwrap();
-        let (ctx, other) = (JobContext::for_test(&memory, ErasureJob::NAME), JobContext::for_test(&memory, ErasureJob::NAME));
+        let (ctx, other) =
+            (JobContext::for_test(&memory, ErasureJob::NAME), JobContext::for_test(&memory, ErasureJob::NAME));
         let (mut one, mut two) = (ErasureJob, ErasureJob);
         tokio::join!(one.run_round(&ctx), two.run_round(&other));
         let left = memory.with_view(|view| {

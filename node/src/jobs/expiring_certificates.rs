@@ -67,11 +67,18 @@ impl Job for ExpiringCertificatesJob {
 
 /// Counts the certificates in a page of users that expire soon or expired equally recently. Also returns where the next
 /// page starts.
-fn count_page(view: &View<'_>, realm: &RealmId, after: Option<UserId>, caller: &Caller) -> Result<(i64, Option<UserId>), AbortError> {
+fn count_page(
+    view: &View<'_>,
+    realm: &RealmId,
+    after: Option<UserId>,
+    caller: &Caller,
+) -> Result<(i64, Option<UserId>), AbortError> {
     let users = access::authorize_read(view, realm, caller, Permission::ReadUsers)?.users(after, PAGE_SIZE)?;
     let now = view.now().seconds();
     let certificates = users.iter().flat_map(|user| &user.row.certificates);
-    let expiring = certificates.filter_map(woad_identity::user::Certificate::not_after).filter(|at| at.abs_diff(now) <= EXPIRY_WINDOW_SECONDS);
+    let expiring = certificates
+        .filter_map(woad_identity::user::Certificate::not_after)
+        .filter(|at| at.abs_diff(now) <= EXPIRY_WINDOW_SECONDS);
     let next = (users.len() == PAGE_SIZE).then(|| users.last().map(|last| last.key.1)).flatten();
     Ok((i64::try_from(expiring.count()).unwrap_or(i64::MAX), next))
 }

@@ -6,7 +6,9 @@ use std::sync::Arc;
 use axum::http::HeaderMap;
 use bytes::Bytes;
 use raft_store_core::{AbortError, StoreError, Tx, TxDecision, View};
-use woad_outgoing::{OutgoingResponse, OutgoingRequest, FetchError, SmtpClient, OutgoingClient, RequestPurpose, Requester};
+use woad_outgoing::{
+    FetchError, OutgoingClient, OutgoingRequest, OutgoingResponse, RequestPurpose, Requester, SmtpClient,
+};
 
 use super::JobContext;
 use crate::leadership::FenceError;
@@ -29,7 +31,10 @@ pub(super) struct SendPermit<'a>(&'a Egress);
 impl<'a> SendPermit<'a> {
     /// Posts a realm's webhook.
     pub(super) async fn post(self, realm: &str, url: &str, headers: HeaderMap, body: Bytes) -> Result<(), FetchError> {
-        self.0.outgoing.post(Requester { purpose: RequestPurpose::Webhooks, realm: Some(realm) }, url, headers, body).await
+        self.0
+            .outgoing
+            .post(Requester { purpose: RequestPurpose::Webhooks, realm: Some(realm) }, url, headers, body)
+            .await
     }
 
     /// Returns the SMTP server for sending one email, or `None` if this node has none configured.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreRequest, StoreError};
+use raft_store_core::{Freshness, StoreError, StoreRequest};
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::activity;
@@ -27,7 +27,8 @@ pub(super) async fn run(services: Services, stop: CancellationToken) {
 async fn flush(services: &Services) -> Result<(), StoreError> {
     let request = StoreRequest::new("uses");
     for active in services.activity.drain().chunks(LOOKUP_BATCH_SIZE) {
-        let due = services.store.view(&request, Freshness::Local, |view| activity::filter_due(view, active)).await?.value;
+        let due =
+            services.store.view(&request, Freshness::Local, |view| activity::filter_due(view, active)).await?.value;
         for batch in due.chunks(WRITE_BATCH_SIZE) {
             services.store.transact(&request, |tx| activity::write(tx, batch)).await?;
         }

@@ -2,37 +2,37 @@
 //!
 //! To add a job, create a file with a type that implements `Job`, and list it in `JOBS`.
 
+mod access_reviews;
+mod account_lifecycle;
 mod audit_checkpoints;
-mod user_deletion;
+mod aup_reminders;
+mod context;
 mod digests;
-mod source_sync;
+mod erasures;
 mod expiring_certificates;
 mod expiring_memberships;
-mod erasures;
 mod fence;
-mod usage_stats;
 mod group_deletion;
 mod group_requests;
 mod held;
-mod runner;
-mod account_lifecycle;
+mod key_rotation;
+mod last_activity;
 mod listings;
 mod logouts;
 mod metrics;
 mod notices;
 mod outbox;
 mod realm_steps;
-mod subscriptions;
 mod references;
 mod restore_drill;
-mod access_reviews;
 mod role_cleanup;
+mod runner;
 mod scheduled_events;
-mod key_rotation;
+mod source_sync;
+mod subscriptions;
 mod unused_clients;
-mod aup_reminders;
-mod last_activity;
-mod context;
+mod usage_stats;
+mod user_deletion;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -47,9 +47,9 @@ use crate::phase::DRAIN_TIMEOUT;
 use crate::store::ClusterMember;
 use runner::{JobDefinition, declare};
 
-pub use metrics::JobMetrics;
-pub use outbox::{MAX_SMTP_CONNECTIONS, MAX_CONCURRENT_EMAILS, OutboxMetrics, MessageDispatcher, WEBHOOKS_PER_QUEUE};
 use context::JobContext;
+pub use metrics::JobMetrics;
+pub use outbox::{MAX_CONCURRENT_EMAILS, MAX_SMTP_CONNECTIONS, MessageDispatcher, OutboxMetrics, WEBHOOKS_PER_QUEUE};
 
 /// The jobs that run on the leader.
 const JOBS: &[JobDefinition] = &[
@@ -108,7 +108,11 @@ pub async fn run(
     let activity_task = tokio::spawn(last_activity::run(services.clone(), stop.clone()));
     let node_id = member.control().status().node.0;
     let stats_task = tokio::spawn(usage_stats::run(services.clone(), node_id, stop.clone()));
-    let ctx = JobContext { backups, data_dir, ..JobContext::new(services, node_id, Leadership::from_member(member), metrics, dispatcher, stop) };
+    let ctx = JobContext {
+        backups,
+        data_dir,
+        ..JobContext::new(services, node_id, Leadership::from_member(member), metrics, dispatcher, stop)
+    };
     let recovery_task = tokio::spawn(outbox::resolve_own_interrupted(ctx.for_job(outbox::OutboxJob::NAME, &ctx.stop)));
     runner::run_while_leader(JOBS, || ctx.leadership.is_held(), &ctx).await;
     ctx.dispatcher.drain(DRAIN_TIMEOUT).await;

@@ -22,7 +22,9 @@ impl Job for ReferenceMigrationJob {
 
     async fn run_round(&mut self, ctx: &JobContext) {
         let list = |view: &View<'_>| if view.level() < BINDINGS_SINCE { Ok(Vec::new()) } else { realm::list(view) };
-        let Ok(realms) = ctx.store().view(&ctx.request(), Freshness::Local, list).await else { return ctx.record_failure() };
+        let Ok(realms) = ctx.store().view(&ctx.request(), Freshness::Local, list).await else {
+            return ctx.record_failure();
+        };
         for realm in realms.value.into_iter().map(|realm| realm.key) {
             if self.migrated.contains(&realm) {
                 continue;

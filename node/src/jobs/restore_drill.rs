@@ -29,15 +29,13 @@ impl Job for RestoreDrillJob {
         if failure.is_empty() {
             tracing::info!(backup = name, "the latest backup was restored in a drill, and all checks passed");
         } else {
-            tracing::warn!(
-                backup = name,
-                error = failure,
-                place = schedule.to,
-                "a restore drill failed; will retry"
-            );
+            tracing::warn!(backup = name, error = failure, place = schedule.to, "a restore drill failed; will retry");
         }
         let caller = ctx.caller();
-        let recorded = ctx.store().transact(&ctx.request(), |tx| save_drill_result(tx, &schedule.to, name, failure, &caller)).await;
+        let recorded = ctx
+            .store()
+            .transact(&ctx.request(), |tx| save_drill_result(tx, &schedule.to, name, failure, &caller))
+            .await;
         if recorded.is_ok() && failure.is_empty() { ctx.record_success() } else { ctx.record_failure() }
     }
 }

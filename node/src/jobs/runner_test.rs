@@ -103,5 +103,9 @@ async fn jobs_move_to_the_new_leader() {
         one.stop.cancel();
         other.stop.cancel();
     };
-    tokio::join!(run_while_leader(&TEST_JOBS, || leader.get() == 1, &one), run_while_leader(&TEST_JOBS, || leader.get() == 2, &other), moves);
+    tokio::join!(
+        run_while_leader(&TEST_JOBS, || leader.get() == 1, &one),
+        run_while_leader(&TEST_JOBS, || leader.get() == 2, &other),
+        moves
+    );
 }

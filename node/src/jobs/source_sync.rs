@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use raft_store_core::{AbortError, Freshness, StoreError, TxDecision, View};
 use tokio::task::JoinSet;
-use woad_connectors::{SourceRequestContext, SourceConnector, saml_sp, sync};
-use woad_identity::{SourceId, RealmId, realm};
-use woad_identity_sources::sync_runs::{self, SyncPlan};
+use woad_connectors::{SourceConnector, SourceRequestContext, saml_sp, sync};
+use woad_identity::{RealmId, SourceId, realm};
 use woad_identity_sources::saml_sp::metadata_sync;
-use woad_identity_sources::{SourceKind, SourceConfig, warnings};
+use woad_identity_sources::sync_runs::{self, SyncPlan};
+use woad_identity_sources::{SourceConfig, SourceKind, list_warnings};
 
 use super::{Job, JobContext};
 
@@ -82,7 +82,9 @@ async fn remove_orphaned_idps(ctx: &JobContext) -> Result<(), StoreError> {
         if keys.is_empty() {
             break;
         }
-        ctx.store().transact(&ctx.request(), |tx| metadata_sync::remove_orphans(tx, &keys).map(TxDecision::Commit)).await?;
+        ctx.store()
+            .transact(&ctx.request(), |tx| metadata_sync::remove_orphans(tx, &keys).map(TxDecision::Commit))
+            .await?;
     }
     Ok(())
 }
@@ -101,10 +103,15 @@ impl Job for SourceSyncJob {
             for source in list_sources(view)? {
                 warnings += if count_warnings { list_warnings(view, &source)?.len() } else { 0 };
                 let key = (source.realm.clone(), source.id.clone());
-                let plan =
-                    sync_runs::find_due(view, &source)?.or(metadata_sync::find_due(view, &source, finished.get(&key).map(Instant::elapsed))?);
+                let plan = sync_runs::find_due(view, &source)?.or(metadata_sync::find_due(
+                    view,
+                    &source,
+                    finished.get(&key).map(Instant::elapsed),
+                )?);
                 if let Some(plan) = plan.filter(|_| !running.contains(&key)) {
-                    due.extend(SourceConnector::get(&ctx.services, view, &key.0, &key.1)?.map(|remote| (key, remote, plan)));
+                    due.extend(
+                        SourceConnector::get(&ctx.services, view, &key.0, &key.1)?.map(|remote| (key, remote, plan)),
+                    );
                 }
             }
             Ok((due, warnings))

@@ -72,15 +72,17 @@ mod tests {
             let at = (realm.clone(), ClientId::from_random([number; 16]));
             let made = memory.run(|tx| {
                 tx.put::<Clients>(at.clone(), Client::default())?.unwrap();
-                tx.put::<Registrations>(at.clone(), ClientRegistration { ends_ms, ..ClientRegistration::default() })?.unwrap();
+                tx.put::<Registrations>(at.clone(), ClientRegistration { ends_ms, ..ClientRegistration::default() })?
+                    .unwrap();
                 Ok(TxDecision::Commit(()))
             });
             made.unwrap();
         }
         let ctx = JobContext::for_test(&memory, UnusedClientsJob::NAME);
         UnusedClientsJob.run_round(&ctx).await;
-        let left =
-            memory.with_view(|view| Ok((view.count(<Clients as raft_store_core::Table>::ID)?, registration::list_expired(view)?)));
+        let left = memory.with_view(|view| {
+            Ok((view.count(<Clients as raft_store_core::Table>::ID)?, registration::list_expired(view)?))
+        });
         assert_eq!(left.unwrap(), (2, vec![]));
         assert_eq!(ctx.metrics.steps(UnusedClientsJob::NAME, "done"), 3);
     }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, Read as _, StoreRequest, StoreError, Timestamp};
+use raft_store_core::{Freshness, Read as _, StoreError, StoreRequest, Timestamp};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
@@ -26,7 +26,11 @@ pub(super) async fn run(services: Services, node: u64, stop: CancellationToken) 
         let pause = started.as_ref().map_or(RETRY_DELAY, |now| stats::flush_delay(*now));
         if tokio::time::timeout(pause, stop.cancelled()).await.is_ok() {
             if let Ok(started) = started {
-                let _ = tokio::time::timeout(FINAL_FLUSH_TIMEOUT, flush_client_counts(&services, stats::day_number(started))).await;
+                let _ = tokio::time::timeout(
+                    FINAL_FLUSH_TIMEOUT,
+                    flush_client_counts(&services, stats::day_number(started)),
+                )
+                .await;
             }
             return;
         }
@@ -50,7 +54,11 @@ async fn cluster_time(services: &Services) -> Result<Timestamp, StoreError> {
 /// Writes each client's token count since the last flush.
 async fn flush_client_counts(services: &Services, day: u32) {
     for batch in services.tokens_by_client.drain().chunks(BATCH_SIZE) {
-        match services.store.transact(&StoreRequest::new("figures"), |tx| stats::write_client_counts(tx, day, batch)).await {
+        match services
+            .store
+            .transact(&StoreRequest::new("figures"), |tx| stats::write_client_counts(tx, day, batch))
+            .await
+        {
             // The write may have succeeded. Undercounting is better than counting twice.
             Ok(_) | Err(StoreError::OutcomeUnknown { .. }) => {}
             Err(_) => {

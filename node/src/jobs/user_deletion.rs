@@ -88,13 +88,18 @@ mod tests {
                 .unwrap();
         }
         // Two nodes may both believe that they are the leader.
-        let (ctx, other) = (JobContext::for_test(&memory, UserDeletionJob::NAME), JobContext::for_test(&memory, UserDeletionJob::NAME));
+        let (ctx, other) = (
+            JobContext::for_test(&memory, UserDeletionJob::NAME),
+            JobContext::for_test(&memory, UserDeletionJob::NAME),
+        );
         let (mut one, mut two) = (UserDeletionJob, UserDeletionJob);
         tokio::join!(one.run_round(&ctx), two.run_round(&other));
 
         let left = |id: UserId| {
             let of = (realm.clone(), id);
-            memory.with_view(|view| Ok((view.get::<Users>(&of)?.is_some(), view.scan::<Memberships>(&of, None, 500)?.len())))
+            memory.with_view(|view| {
+                Ok((view.get::<Users>(&of)?.is_some(), view.scan::<Memberships>(&of, None, 500)?.len()))
+            })
         };
         assert_eq!(left(deleted).unwrap(), (false, 0));
         assert_eq!(left(kept).unwrap(), (true, usize::from(MEMBERSHIPS)));

@@ -71,7 +71,8 @@ impl<W: Write + Send + 'static> BufferedWriter<W> {
     /// # Errors
     /// When the thread cannot be spawned.
     pub(super) fn new(out: W) -> io::Result<(Self, FlushGuard)> {
-        let lines = Arc::new(LineBuffer { pending: Mutex::default(), has_pending: Condvar::new(), out: Mutex::new(out) });
+        let lines =
+            Arc::new(LineBuffer { pending: Mutex::default(), has_pending: Condvar::new(), out: Mutex::new(out) });
         let buffer = Arc::clone(&lines);
         std::thread::Builder::new().name("log".to_owned()).spawn(move || {
             loop {

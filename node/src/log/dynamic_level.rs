@@ -40,7 +40,11 @@ struct LevelOverride {
 
 /// Registers the callback that changes the level. Only the first call has an effect.
 pub(super) fn install(configured: &str, reload: impl Fn(EnvFilter) + Send + Sync + 'static) {
-    let _ = LEVEL_CONTROL.set(LevelControl { reload: Box::new(reload), configured: configured.to_owned(), state: Mutex::default() });
+    let _ = LEVEL_CONTROL.set(LevelControl {
+        reload: Box::new(reload),
+        configured: configured.to_owned(),
+        state: Mutex::default(),
+    });
 }
 
 /// Returns this node's log level as JSON.

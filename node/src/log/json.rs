@@ -196,7 +196,12 @@ where
             let mut line = String::new();
             event.record(&mut MessageVisitor(&mut line));
             let members = line.strip_suffix('}').ok_or(fmt::Error)?;
-            return writeln!(writer, "{members},\"level\":\"{}\",\"target\":\"{}\"}}", metadata.level(), metadata.target());
+            return writeln!(
+                writer,
+                "{members},\"level\":\"{}\",\"target\":\"{}\"}}",
+                metadata.level(),
+                metadata.target()
+            );
         }
         writer.write_str("{\"timestamp\":\"")?;
         write_time(&mut writer, SystemTime::now())?;
@@ -257,7 +262,8 @@ mod tests {
     /// Captures the logged lines and parses them with an independent JSON parser.
     fn capture_lines(emit: impl FnOnce()) -> Vec<Value> {
         let captured = CapturedOutput::default();
-        let builder = tracing_subscriber::fmt().fmt_fields(JsonFields).event_format(JsonFormatter).with_writer(captured.clone());
+        let builder =
+            tracing_subscriber::fmt().fmt_fields(JsonFields).event_format(JsonFormatter).with_writer(captured.clone());
         tracing::subscriber::with_default(builder.finish(), emit);
         let bytes = captured.0.lock().unwrap().clone();
         let text = String::from_utf8(bytes).unwrap();

@@ -13,11 +13,15 @@ const OPENRAFT_CAP: (&str, LevelFilter) = ("openraft", LevelFilter::WARN);
 #[derive(Debug, thiserror::Error)]
 pub enum LogLevelError {
     /// The text contains no level.
-    #[error("no level is given: use error, warn, info, debug or trace, or levels by target such as info,raft_store=debug")]
+    #[error(
+        "no level is given: use error, warn, info, debug or trace, or levels by target such as info,raft_store=debug"
+    )]
     Empty,
     /// A comma-separated part is neither a level nor `target=level`.
-    #[error("`{0}` is not a log level: use error, warn, info, debug or trace, or levels by target such as \
-        info,raft_store=debug")]
+    #[error(
+        "`{0}` is not a log level: use error, warn, info, debug or trace, or levels by target such as \
+        info,raft_store=debug"
+    )]
     Unknown(String),
 }
 
@@ -95,18 +99,18 @@ mod tests {
     #[test]
     fn unknown_level_is_rejected_and_named() {
         for (text, reason) in [
-            ("inof", "`inof` is no level"),
-            ("info.", "`info.` is no level"),
-            ("none", "`none` is no level"),
-            ("verbose", "`verbose` is no level"),
-            ("info;raft_store=debug", "`info;raft_store=debug` is no level"),
-            ("info,raft_store=loud", "`raft_store=loud` is no level"),
-            ("info,raft_store=", "`raft_store=` is no level"),
-            ("info,=debug", "`=debug` is no level"),
-            ("info,[request]=debug", "`[request]=debug` is no level"),
-            ("\u{3400}=info", "`\u{3400}=info` is no level"),
-            ("", "names no level"),
-            (" ,", "names no level"),
+            ("inof", "`inof` is not a log level"),
+            ("info.", "`info.` is not a log level"),
+            ("none", "`none` is not a log level"),
+            ("verbose", "`verbose` is not a log level"),
+            ("info;raft_store=debug", "`info;raft_store=debug` is not a log level"),
+            ("info,raft_store=loud", "`raft_store=loud` is not a log level"),
+            ("info,raft_store=", "`raft_store=` is not a log level"),
+            ("info,=debug", "`=debug` is not a log level"),
+            ("info,[request]=debug", "`[request]=debug` is not a log level"),
+            ("\u{3400}=info", "`\u{3400}=info` is not a log level"),
+            ("", "no level is given"),
+            (" ,", "no level is given"),
         ] {
             let told = parse_directives(text).unwrap_err();
             assert!(told.starts_with(reason) && told.contains("trace"), "{text}: {told}");

@@ -35,7 +35,13 @@ pub fn render_configuration() -> String {
     }
     out.push_str("\n## Limits\n\nThese are constants.\n\n| limit | value | reason |\n|---|---|---|\n");
     for limit in limits::list_all() {
-        let _ = writeln!(out, "| {} | {} | {} |", escape_cell(&limit.name), escape_cell(&limit.value), escape_cell(&limit.reason));
+        let _ = writeln!(
+            out,
+            "| {} | {} | {} |",
+            escape_cell(&limit.name),
+            escape_cell(&limit.value),
+            escape_cell(&limit.reason)
+        );
     }
     out
 }

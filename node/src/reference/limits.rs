@@ -13,7 +13,13 @@ pub(super) struct LimitEntry {
 
 /// Returns all limits, grouped by component.
 pub(super) fn list_all() -> Vec<LimitEntry> {
-    let rows = node_limits().into_iter().chain(peer_limits()).chain(transaction_limits()).chain(user_limits()).chain(login_limits()).chain(grant_limits());
+    let rows = node_limits()
+        .into_iter()
+        .chain(peer_limits())
+        .chain(transaction_limits())
+        .chain(user_limits())
+        .chain(login_limits())
+        .chain(grant_limits());
     let rows = rows.chain(client_key_limits()).chain(message_limits()).chain(monitoring_limits());
     let rows = rows.map(|(name, value, reason)| LimitEntry { name: name.to_owned(), value, reason: reason.to_owned() });
     let tables = [
@@ -35,18 +41,42 @@ type LimitRow = (&'static str, String, &'static str);
 fn node_limits() -> Vec<LimitRow> {
     use crate::health::{MAX_APPLY_LAG, MAX_CLOCK_OFFSET_MS, MAX_QUORUM_AGE};
     use crate::phase::DRAIN_TIMEOUT;
-    use crate::resources::{MIN_OPEN_FILES, HARD_PERCENT, SOFT_PERCENT};
+    use crate::resources::{HARD_PERCENT, MIN_OPEN_FILES, SOFT_PERCENT};
     use crate::runtime::OPERATIONS_CONNECTIONS;
     vec![
-        ("Readiness: time since a quorum last responded", format_duration(MAX_QUORUM_AGE), "a partitioned node leaves the load balancer within 2 s"),
+        (
+            "Readiness: time since a quorum last responded",
+            format_duration(MAX_QUORUM_AGE),
+            "a partitioned node leaves the load balancer within 2 s",
+        ),
         ("Readiness: committed entries not yet applied", MAX_APPLY_LAG.to_string(), "well under a second's worth"),
-        ("Readiness: clock offset from the voters' median", format_millis(MAX_CLOCK_OFFSET_MS), "token timestamps would be wrong"),
-        ("Time for requests in progress at shutdown", format_duration(DRAIN_TIMEOUT), "the whole shutdown takes less than 3 s"),
-        ("Duration of a disk flush after which the process exits", format_duration(raft_store::DISK_HANG_TIMEOUT), "leadership has been transferred long before"),
+        (
+            "Readiness: clock offset from the voters' median",
+            format_millis(MAX_CLOCK_OFFSET_MS),
+            "token timestamps would be wrong",
+        ),
+        (
+            "Time for requests in progress at shutdown",
+            format_duration(DRAIN_TIMEOUT),
+            "the whole shutdown takes less than 3 s",
+        ),
+        (
+            "Duration of a disk flush after which the process exits",
+            format_duration(raft_store::DISK_HANG_TIMEOUT),
+            "leadership has been transferred long before",
+        ),
         ("Connections per operations listener", OPERATIONS_CONNECTIONS.to_string(), "a few monitors and operators"),
         ("Open files required to start", MIN_OPEN_FILES.to_string(), "Raft and the database need a reserved share"),
-        ("Memory use above which fewer requests are admitted", format!("{SOFT_PERCENT} %"), "respond with 503 before the OOM killer strikes"),
-        ("Memory use above which only a minimum of requests is admitted", format!("{HARD_PERCENT} %"), "requests in progress must still finish"),
+        (
+            "Memory use above which fewer requests are admitted",
+            format!("{SOFT_PERCENT} %"),
+            "respond with 503 before the OOM killer strikes",
+        ),
+        (
+            "Memory use above which only a minimum of requests is admitted",
+            format!("{HARD_PERCENT} %"),
+            "requests in progress must still finish",
+        ),
     ]
 }
 
@@ -55,29 +85,57 @@ fn monitoring_limits() -> Vec<LimitRow> {
     use raft_store_core::audit::MAX_PRUNED;
     use woad_identity::{audit, rejection};
     vec![
-        ("Interval between replica consistency checks", format_millis(ROUND_INTERVAL_MS), "the longest time that corruption goes undetected"),
-        ("Time to wait for the responses to a consistency check", format_millis(ROUND_TIMEOUT_MS), "a large state takes minutes to read"),
-        ("Interval between batches of rejected operations", format_duration(crate::refusals::BATCH_INTERVAL), "a crash loses at most this much"),
+        (
+            "Interval between replica consistency checks",
+            format_millis(ROUND_INTERVAL_MS),
+            "the longest time that corruption goes undetected",
+        ),
+        (
+            "Time to wait for the responses to a consistency check",
+            format_millis(ROUND_TIMEOUT_MS),
+            "a large state takes minutes to read",
+        ),
+        (
+            "Interval between batches of rejected operations",
+            format_duration(crate::refusals::BATCH_INTERVAL),
+            "a crash loses at most this much",
+        ),
         (
             "Distinct subjects and networks per batch of rejected operations",
             rejection::MAX_ORIGINS.to_string(),
             "a flood must not fill the log",
         ),
-        ("Audit chains for which rejected operations are counted at a time", rejection::MAX_CHAINS.to_string(), "bounds memory"),
-        ("Characters of a rejected operation's subject", rejection::MAX_SUBJECT_CHARS.to_string(), "bounds memory and log size"),
+        (
+            "Audit chains for which rejected operations are counted at a time",
+            rejection::MAX_CHAINS.to_string(),
+            "bounds memory",
+        ),
+        (
+            "Characters of a rejected operation's subject",
+            rejection::MAX_SUBJECT_CHARS.to_string(),
+            "bounds memory and log size",
+        ),
         (
             "Audit events after which a chain's head is signed",
             audit::CHECKPOINT_AFTER_EVENTS.to_string(),
             "bounds what could be rewritten undetected",
         ),
-        ("Time after which a chain's head is signed", format_millis(audit::CHECKPOINT_AFTER_MS), "at most one entry per minute"),
+        (
+            "Time after which a chain's head is signed",
+            format_millis(audit::CHECKPOINT_AFTER_MS),
+            "at most one entry per minute",
+        ),
         (
             "Audit events examined per search request",
             audit::MAX_SCANNED.to_string(),
             "the response says where to continue",
         ),
         ("Audit events pruned at a time", MAX_PRUNED.to_string(), "applying the entry removes each event by its key"),
-        ("Maximum retention of audit events", format!("{} days", audit::MAX_KEEP_DAYS), "anything longer is effectively indefinite"),
+        (
+            "Maximum retention of audit events",
+            format!("{} days", audit::MAX_KEEP_DAYS),
+            "anything longer is effectively indefinite",
+        ),
     ]
 }
 
@@ -86,9 +144,17 @@ fn transaction_limits() -> Vec<LimitRow> {
         ("Guards per transaction", store::MAX_GUARDS.to_string(), "bounds the reads when it is applied"),
         ("Mutations per transaction", store::MAX_MUTATIONS.to_string(), "bounds the writes when it is applied"),
         ("Bytes per transaction", store::MAX_ENTRY_BYTES.to_string(), "it must fit in one append message"),
-        ("Transaction retries after conflicts", store::MAX_RETRIES.to_string(), "then 503: other requests are writing the same record"),
+        (
+            "Transaction retries after conflicts",
+            store::MAX_RETRIES.to_string(),
+            "then 503: other requests are writing the same record",
+        ),
         ("Deadline of a store request", format_duration(store::DEFAULT_DEADLINE), "callers give up at about that time"),
-        ("Latest deadline that a leader accepts", format_millis(store::MAX_DEADLINE_MS), "outcomes are retained only for a limited time"),
+        (
+            "Latest deadline that a leader accepts",
+            format_millis(store::MAX_DEADLINE_MS),
+            "outcomes are retained only for a limited time",
+        ),
         (
             "Retention of transaction outcomes",
             format_millis(store::OUTCOME_RETENTION_MS),
@@ -99,22 +165,49 @@ fn transaction_limits() -> Vec<LimitRow> {
             store::OUTCOME_PURGE_STEP.to_string(),
             "bounds the work of one entry after a pause",
         ),
-        ("Write attempts in progress per node", store::MAX_IN_FLIGHT.to_string(), "beyond this, latency grows but throughput does not"),
-        ("Requests waiting to write per node", store::MAX_WAITING.to_string(), "waiting requests use memory; further ones get 503"),
-        ("Reads waiting for a quorum per node", store::MAX_READERS.to_string(), "waiting requests use memory; further ones get 503"),
-        ("Records removed per sweep transaction", store::SWEEP_STEP.to_string(), "lets other transactions run in between"),
+        (
+            "Write attempts in progress per node",
+            store::MAX_IN_FLIGHT.to_string(),
+            "beyond this, latency grows but throughput does not",
+        ),
+        (
+            "Requests waiting to write per node",
+            store::MAX_WAITING.to_string(),
+            "waiting requests use memory; further ones get 503",
+        ),
+        (
+            "Reads waiting for a quorum per node",
+            store::MAX_READERS.to_string(),
+            "waiting requests use memory; further ones get 503",
+        ),
+        (
+            "Records removed per sweep transaction",
+            store::SWEEP_STEP.to_string(),
+            "lets other transactions run in between",
+        ),
     ]
 }
 
 fn peer_limits() -> Vec<LimitRow> {
-    use raft_store::limits::{FAILED_JOINS, HANDSHAKE_TIMEOUT, MAX_CONCURRENT_JOINS, MEMBER_CONNECTIONS, MAX_ANONYMOUS_BYTES, ANONYMOUS_CONNECTIONS};
+    use raft_store::limits::{
+        ANONYMOUS_CONNECTIONS, FAILED_JOINS, HANDSHAKE_TIMEOUT, MAX_ANONYMOUS_BYTES, MAX_CONCURRENT_JOINS,
+        MEMBER_CONNECTIONS,
+    };
     let joins = format!("{}, plus {} per minute", FAILED_JOINS.burst, FAILED_JOINS.per_minute);
     vec![
         ("Connections on the peer port", MEMBER_CONNECTIONS.total.to_string(), "each member holds only a few"),
         ("Concurrent handshakes on the peer port", MEMBER_CONNECTIONS.fresh.to_string(), "a new one evicts the oldest"),
         ("Handshake timeout on the peer port", format_duration(HANDSHAKE_TIMEOUT), "members take milliseconds"),
-        ("Connections without a certificate on the peer port", ANONYMOUS_CONNECTIONS.total.to_string(), "they can only request to join"),
-        ("Connections without a certificate on the peer port, per IP address", ANONYMOUS_CONNECTIONS.per_source.to_string(), "a new one evicts the oldest"),
+        (
+            "Connections without a certificate on the peer port",
+            ANONYMOUS_CONNECTIONS.total.to_string(),
+            "they can only request to join",
+        ),
+        (
+            "Connections without a certificate on the peer port, per IP address",
+            ANONYMOUS_CONNECTIONS.per_source.to_string(),
+            "a new one evicts the oldest",
+        ),
         ("Bytes per join request", MAX_ANONYMOUS_BYTES.to_string(), "a certificate request and a token"),
         ("Concurrent join requests", MAX_CONCURRENT_JOINS.to_string(), "further nodes try another member"),
         ("Failed join requests per IP address", joins, "a token cannot be guessed, but checking one has a cost"),
@@ -131,14 +224,26 @@ fn user_limits() -> Vec<LimitRow> {
     vec![
         ("Characters of a user name", limits::USER_NAME.to_string(), "the size of INDIGO IAM's column"),
         ("Characters of a user's name or other text field", limits::TEXT.to_string(), "no real name is longer"),
-        ("Bytes of a user's name or other text field", limits::TEXT_BYTES.to_string(), "the same bound, regardless of script"),
+        (
+            "Bytes of a user's name or other text field",
+            limits::TEXT_BYTES.to_string(),
+            "the same bound, regardless of script",
+        ),
         ("Characters of an email address", limits::EMAIL.to_string(), "RFC 5321"),
         ("Email addresses per user", limits::EMAILS.to_string(), "each is an index entry"),
         ("Attributes per user", limits::ATTRIBUTES.to_string(), "the record is read for every token"),
         ("Roles or entitlements per user, each", limits::ROLES.to_string(), "allows for one per application"),
         ("Labels per user or group", limits::LABELS.to_string(), "the record is read for every token"),
-        ("Certificates, keys or linked identities per user, each", limits::IDENTITIES.to_string(), "each needs index entries"),
-        ("Groups per user, including ancestor groups", MAX_MEMBERSHIPS.to_string(), "a transaction guards each of them"),
+        (
+            "Certificates, keys or linked identities per user, each",
+            limits::IDENTITIES.to_string(),
+            "each needs index entries",
+        ),
+        (
+            "Groups per user, including ancestor groups",
+            MAX_MEMBERSHIPS.to_string(),
+            "a transaction guards each of them",
+        ),
         ("Nesting depth of groups", MAX_DEPTH.to_string(), "every level is read for a member's token"),
         ("Characters of a group's name", MAX_LEAF_NAME.to_string(), "the size of INDIGO IAM's column"),
         ("Characters of a group's full name", MAX_FULL_NAME.to_string(), "the size of INDIGO IAM's column"),
@@ -155,24 +260,52 @@ fn user_limits() -> Vec<LimitRow> {
 
 fn login_limits() -> Vec<LimitRow> {
     use woad_identity::signin::{
-        FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE, DEVICE_COOKIE_LIFETIME, MAX_DELAY_MS, FREE_ATTEMPTS_PER_NAME_AND_NETWORK, COUNTER_LIFETIME_MS, FREE_ATTEMPTS_PER_NETWORK,
-        FREE_USER_CODE_ATTEMPTS,
+        COUNTER_LIFETIME_MS, DEVICE_COOKIE_LIFETIME, FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE,
+        FREE_ATTEMPTS_PER_NAME_AND_NETWORK, FREE_ATTEMPTS_PER_NETWORK, FREE_USER_CODE_ATTEMPTS, MAX_DELAY_MS,
     };
     use woad_identity::{authorize, csrf, link, session};
     vec![
-        ("Login attempts without delay: per user name and network", FREE_ATTEMPTS_PER_NAME_AND_NETWORK.to_string(), "users mistype"),
+        (
+            "Login attempts without delay: per user name and network",
+            FREE_ATTEMPTS_PER_NAME_AND_NETWORK.to_string(),
+            "users mistype",
+        ),
         ("Login attempts without delay: per known browser", FREE_ATTEMPTS_PER_DEVICE.to_string(), "users mistype"),
-        ("Login attempts without delay: per account", FREE_ATTEMPTS_PER_ACCOUNT.to_string(), "at most 100 in twelve hours"),
-        ("Login attempts without delay: per network", FREE_ATTEMPTS_PER_NETWORK.to_string(), "a whole institution may share one IP address"),
+        (
+            "Login attempts without delay: per account",
+            FREE_ATTEMPTS_PER_ACCOUNT.to_string(),
+            "at most 100 in twelve hours",
+        ),
+        (
+            "Login attempts without delay: per network",
+            FREE_ATTEMPTS_PER_NETWORK.to_string(),
+            "a whole institution may share one IP address",
+        ),
         ("Wrong device user codes without delay: per user", FREE_USER_CODE_ATTEMPTS.to_string(), "users mistype"),
-        ("Wrong device user codes without delay: per network", FREE_ATTEMPTS_PER_NETWORK.to_string(), "a whole institution may share one IP address"),
+        (
+            "Wrong device user codes without delay: per network",
+            FREE_ATTEMPTS_PER_NETWORK.to_string(),
+            "a whole institution may share one IP address",
+        ),
         ("Maximum login delay", format_millis(MAX_DELAY_MS), "no user is locked out permanently"),
-        ("Time for which login attempts are remembered", format_millis(COUNTER_LIFETIME_MS), "after that, typing errors are forgotten"),
-        ("Time for which a browser stays known", format_duration(DEVICE_COOKIE_LIFETIME), "it becomes unknown again after half a year without a login"),
+        (
+            "Time for which login attempts are remembered",
+            format_millis(COUNTER_LIFETIME_MS),
+            "after that, typing errors are forgotten",
+        ),
+        (
+            "Time for which a browser stays known",
+            format_duration(DEVICE_COOKIE_LIFETIME),
+            "it becomes unknown again after half a year without a login",
+        ),
         ("Sessions per user", session::MAX_SESSIONS.to_string(), "a new one evicts the least recently used"),
         ("Lifetime of a one-time link", format_duration(link::MAX_LIFETIME), "it stays in the user's mailbox"),
         ("Lifetime of a form", format_duration(csrf::MAX_FORM_AGE), "a page left open for the day still works"),
-        ("Time that an authorization request waits for the user", format_duration(authorize::MAX_WAIT), "clients discard their own state"),
+        (
+            "Time that an authorization request waits for the user",
+            format_duration(authorize::MAX_WAIT),
+            "clients discard their own state",
+        ),
     ]
 }
 
@@ -182,20 +315,36 @@ fn grant_limits() -> Vec<LimitRow> {
     };
     use woad_identity::{code, device, refresh};
     vec![
-        ("Lifetime of an authorization code", format_millis(code::CODE_LIFETIME_MS), "RFC 9700: a code that is not used immediately is probably stolen"),
-        ("Time for which a used authorization code is remembered", format_millis(code::USED_CODE_RETENTION_MS), "a second use revokes the tokens issued for it"),
+        (
+            "Lifetime of an authorization code",
+            format_millis(code::CODE_LIFETIME_MS),
+            "RFC 9700: a code that is not used immediately is probably stolen",
+        ),
+        (
+            "Time for which a used authorization code is remembered",
+            format_millis(code::USED_CODE_RETENTION_MS),
+            "a second use revokes the tokens issued for it",
+        ),
         (
             "Minimum time to redeem an approved device code",
             format_millis(device::APPROVED_LIFETIME_MS),
             "some devices poll infrequently",
         ),
-        ("Time for which an expired device code is remembered", format_millis(device::EXPIRED_RETENTION_MS), "the device and the user are told the reason"),
+        (
+            "Time for which an expired device code is remembered",
+            format_millis(device::EXPIRED_RETENTION_MS),
+            "the device and the user are told the reason",
+        ),
         (
             "Time for which a redeemed device code returns the same tokens",
             format_millis(device::RETRY_WINDOW_MS),
             "clients retry when a response is lost",
         ),
-        ("Grace period of a rotated refresh token", format_millis(refresh::GRACE_MS), "clients retry when a response is lost"),
+        (
+            "Grace period of a rotated refresh token",
+            format_millis(refresh::GRACE_MS),
+            "clients retry when a response is lost",
+        ),
         (
             "Refresh token families per user and client",
             refresh::MAX_FAMILIES_PER_CLIENT.to_string(),
@@ -209,8 +358,16 @@ fn grant_limits() -> Vec<LimitRow> {
             REGISTRATIONS_PER_HOUR.to_string(),
             "a whole institution may share one IP address",
         ),
-        ("Bytes of client metadata", woad_oauth::MAX_METADATA_BYTES.to_string(), "clients send less than a tenth of this"),
-        ("Lifetime of a dynamically registered client that is never used", format_millis(UNUSED_LIFETIME_MS), "some clients register at every start"),
+        (
+            "Bytes of client metadata",
+            woad_oauth::MAX_METADATA_BYTES.to_string(),
+            "clients send less than a tenth of this",
+        ),
+        (
+            "Lifetime of a dynamically registered client that is never used",
+            format_millis(UNUSED_LIFETIME_MS),
+            "some clients register at every start",
+        ),
         (
             "Lifetime of a dynamically registered client after its last use",
             format!("{} days", IDLE_LIFETIME_MS / 86_400_000),
@@ -220,22 +377,38 @@ fn grant_limits() -> Vec<LimitRow> {
 }
 
 fn client_key_limits() -> Vec<LimitRow> {
-    use woad_http::client_keys::{STALE_KEYS_GRACE, MAX_KEY_SET_BYTES, REFETCH_INTERVAL};
+    use woad_http::client_keys::{MAX_KEY_SET_BYTES, REFETCH_INTERVAL, STALE_KEYS_GRACE};
     use woad_identity::client::{LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_KEYS, MAX_LIFETIME_SECONDS};
     let keys = woad_outgoing::RequestPurpose::ClientKeys;
     let limits = woad_outgoing::ConcurrencyLimits::CLIENT_KEYS;
     let seconds = |seconds| format_duration(Duration::from_secs(seconds));
     vec![
         ("Bytes of a client assertion", MAX_ASSERTION_BYTES.to_string(), "the same as for an access token"),
-        ("Remaining lifetime of a client assertion", seconds(MAX_LIFETIME_SECONDS), "its ID is remembered for that long"),
+        (
+            "Remaining lifetime of a client assertion",
+            seconds(MAX_LIFETIME_SECONDS),
+            "its ID is remembered for that long",
+        ),
         ("Allowed clock skew of a client", seconds(LEEWAY_SECONDS), "clocks differ"),
         ("Keys per client", MAX_KEYS.to_string(), "a client has two during a rotation"),
         ("Bytes of a fetched key set", MAX_KEY_SET_BYTES.to_string(), "it is held in memory"),
-        ("Delay before a client's keys are fetched again", format_duration(REFETCH_INTERVAL), "anyone can send an assertion that matches no key"),
-        ("Time for which a client's cached keys are used while fetching fails", format_duration(STALE_KEYS_GRACE), "its server may be down"),
+        (
+            "Delay before a client's keys are fetched again",
+            format_duration(REFETCH_INTERVAL),
+            "anyone can send an assertion that matches no key",
+        ),
+        (
+            "Time for which a client's cached keys are used while fetching fails",
+            format_duration(STALE_KEYS_GRACE),
+            "its server may be down",
+        ),
         ("Timeout for fetching a client's keys", format_duration(keys.timeout()), "a request is waiting for them"),
         ("Concurrent requests for client keys", limits.connections.to_string(), "clients choose these servers"),
-        ("Concurrent requests for client keys, per server", limits.per_server.to_string(), "the server may never respond"),
+        (
+            "Concurrent requests for client keys, per server",
+            limits.per_server.to_string(),
+            "the server may never respond",
+        ),
     ]
 }
 
@@ -259,7 +432,11 @@ fn message_limits() -> Vec<LimitRow> {
             format!("{} to {}", woad_outgoing::MIN_DELIVERY_CONNECTIONS, crate::resources::MAX_DELIVERY_CONNECTIONS),
             "as open files and memory allow",
         ),
-        ("Concurrent webhooks per realm and server", crate::jobs::WEBHOOKS_PER_QUEUE.to_string(), "the server may never respond"),
+        (
+            "Concurrent webhooks per realm and server",
+            crate::jobs::WEBHOOKS_PER_QUEUE.to_string(),
+            "the server may never respond",
+        ),
         (
             "Emails to one address triggered by anonymous requests",
             email_rate_limit::ADDRESS_BURST.to_string(),
@@ -270,7 +447,11 @@ fn message_limits() -> Vec<LimitRow> {
             email_rate_limit::NETWORK_BURST.to_string(),
             "then one every 30 seconds: a school may register during one lesson",
         ),
-        ("Bytes of a custom email template", woad_enrolment::email::MAX_SOURCE_BYTES.to_string(), "emails are read by humans"),
+        (
+            "Bytes of a custom email template",
+            woad_enrolment::email::MAX_SOURCE_BYTES.to_string(),
+            "emails are read by humans",
+        ),
         (
             "Queued messages per realm and destination: urgent, notice, lifecycle, bulk",
             outbox::Priority::ALL
@@ -285,8 +466,16 @@ fn message_limits() -> Vec<LimitRow> {
             format!("{} KiB", outbox::MAX_CONTENT_BYTES / 1024),
             "a message is written in the same transaction as its cause",
         ),
-        ("Time for which delivery of a message is retried", format_duration(outbox::RETRY_PERIOD), "a server may be down over a long weekend"),
-        ("Time for which a finished message stays listed", format_duration(outbox::RETENTION), "a user may ask about it"),
+        (
+            "Time for which delivery of a message is retried",
+            format_duration(outbox::RETRY_PERIOD),
+            "a server may be down over a long weekend",
+        ),
+        (
+            "Time for which a finished message stays listed",
+            format_duration(outbox::RETENTION),
+            "a user may ask about it",
+        ),
     ]
 }
 

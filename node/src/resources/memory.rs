@@ -31,7 +31,9 @@ fn limit_files(groups: &str) -> Vec<PathBuf> {
         let (Some(controllers), Some(path)) = (fields.next(), fields.next()) else { continue };
         let (roots, name): (&[&str], &str) = match controllers {
             "" => (&["/sys/fs/cgroup", "/sys/fs/cgroup/unified"], "memory.max"),
-            list if list.split(',').any(|controller| controller == "memory") => (&["/sys/fs/cgroup/memory"], "memory.limit_in_bytes"),
+            list if list.split(',').any(|controller| controller == "memory") => {
+                (&["/sys/fs/cgroup/memory"], "memory.limit_in_bytes")
+            }
             _ => continue,
         };
         for root in roots {

@@ -48,7 +48,8 @@ impl ResourcePlan {
         let hashing = u64::from(limits.password_threads) * MEMORY_PER_HASH;
         let available = memory.saturating_sub(BASE_MEMORY + hashing).max(MIN_REQUEST_MEMORY);
         let connections = u64::from(limits.connections);
-        let connections = connections.min(https_share(files)).min((available / 2 / MEMORY_PER_CONNECTION).max(MIN_CONNECTIONS));
+        let connections =
+            connections.min(https_share(files)).min((available / 2 / MEMORY_PER_CONNECTION).max(MIN_CONNECTIONS));
         let requests = u64::from(limits.requests).min(available / 4 / MEMORY_PER_REQUEST);
         let bytes = (available / 4).clamp(MIN_BODY_BYTES, MAX_BODY_BYTES);
         let deliveries = ((https_share(files) - connections) / 2).min(available / 16 / MEMORY_PER_CONNECTION);
@@ -84,7 +85,9 @@ mod tests {
 
     #[test]
     fn deliveries_get_the_file_descriptors_that_https_leaves() {
-        let deliveries = |(files, mib): (u64, u64)| ResourcePlan::from_limits(&LimitsConfig::default(), files, mib * MIB).delivery_connections;
+        let deliveries = |(files, mib): (u64, u64)| {
+            ResourcePlan::from_limits(&LimitsConfig::default(), files, mib * MIB).delivery_connections
+        };
         assert_eq!(
             [(8192, 1024), (6000, 1024), (MIN_OPEN_FILES, 1024), (8192, 256)].map(deliveries),
             [1024, 248, 32, 120]

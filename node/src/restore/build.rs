@@ -12,15 +12,17 @@ use raft_store::recovery::{RebuiltState, RecoveryStep, ReplayLimit};
 use raft_store::trust::ClusterKey;
 use raft_store_core::{AbortError, Revision, Timestamp, Tx, View};
 use woad_backup::{BackupKeyRing, BackupTarget, open_segment};
-use woad_identity::restore::{ExtractOmissions, Inventory, RevocationKind, RestorePlan, extract_omissions, build_inventory};
+use woad_identity::restore::{
+    ExtractOmissions, Inventory, RestorePlan, RevocationKind, build_inventory, extract_omissions,
+};
 use woad_identity::{Caller, realm, restore, settings, token};
 
 use super::audit_chains::AuditChainCheck;
 use super::copy::RestoreReport;
-use super::restore_point::RestorePoint;
 use super::plan::{ReplayPath, ReplayPlan};
 use super::prove::ReplayProof;
-use super::{RestoreCommandError, RestoreArgs, parts};
+use super::restore_point::RestorePoint;
+use super::{RestoreArgs, RestoreCommandError, parts};
 
 /// The interval between progress lines.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
@@ -87,7 +89,9 @@ pub(super) async fn load_state(
     while let Some(opened) = opened.next().await {
         let (part, plain) = opened?;
         let loaded = tokio::task::block_in_place(|| state.load_piece(&part.section, &mut plain.as_slice()));
-        loaded.map_err(|error| RestoreCommandError::UnusablePart(format!("{}/{}: {error}", path.backup.manifest.name, part.name)))?;
+        loaded.map_err(|error| {
+            RestoreCommandError::UnusablePart(format!("{}/{}: {error}", path.backup.manifest.name, part.name))
+        })?;
         progress.advance(part.sealed_bytes);
     }
     let mut state = tokio::task::block_in_place(|| state.finish())?;
@@ -112,7 +116,8 @@ async fn replay(
         let sealed = target.read_segment(segment).await?;
         let reached_end = tokio::task::block_in_place(|| {
             let opened = open_segment(keys, segment, &sealed);
-            let (_, plain) = opened.map_err(|error| RestoreCommandError::damaged(&segment.name, &segment.name, &error))?;
+            let (_, plain) =
+                opened.map_err(|error| RestoreCommandError::damaged(&segment.name, &segment.name, &error))?;
             Ok::<_, RestoreCommandError>(state.replay(&mut plain.as_slice(), until)?)
         })?;
         progress.advance(segment.sealed_bytes);
@@ -186,7 +191,10 @@ impl RestoreChanges {
 
 impl RebuiltStates {
     /// Reads the state at the restore point and the last known state, each at its own time.
-    pub(super) fn compare<A>(&self, read: impl FnOnce(&View<'_>, &View<'_>) -> Result<A, AbortError>) -> Result<A, RestoreCommandError> {
+    pub(super) fn compare<A>(
+        &self,
+        read: impl FnOnce(&View<'_>, &View<'_>) -> Result<A, AbortError>,
+    ) -> Result<A, RestoreCommandError> {
         Ok(self.point.view(|past| Ok(self.last.view(|last| read(past, last))))??)
     }
 

@@ -191,10 +191,17 @@ async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sende
     let plan = plan::build_plan(incarnation, None, &ring).map_err(RestoreCommandError::from)?;
     let manifest = &plan.point.backup.manifest;
     let _ = name.send(manifest.name.clone());
-    let (needed, free) = (manifest.plain_bytes.saturating_mul(STATE_COPIES).saturating_add(DATABASE_OVERHEAD), free_bytes(&request.folder)?);
+    let (needed, free) = (
+        manifest.plain_bytes.saturating_mul(STATE_COPIES).saturating_add(DATABASE_OVERHEAD),
+        free_bytes(&request.folder)?,
+    );
     let available = free.saturating_sub(min_free_bytes(free, request.spared));
     if needed > available {
-        return Err(DrillError::InsufficientSpace { needed: needed >> 20, free: free >> 20, available: available >> 20 });
+        return Err(DrillError::InsufficientSpace {
+            needed: needed >> 20,
+            free: free >> 20,
+            available: available >> 20,
+        });
     }
 
     let mut config = Config::default();

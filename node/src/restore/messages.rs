@@ -17,7 +17,10 @@ pub(super) fn write_config_problems(config: &Config, out: &mut impl Write) -> io
     if missing.is_empty() {
         return Ok(());
     }
-    writeln!(out, "\nBackups do not contain the configuration or the listeners' certificates. Fix these on this machine:")?;
+    writeln!(
+        out,
+        "\nBackups do not contain the configuration or the listeners' certificates. Fix these on this machine:"
+    )?;
     missing.iter().try_for_each(|finding| writeln!(out, "  {finding}"))
 }
 
@@ -45,7 +48,11 @@ pub(super) fn write_restored(
         }
         // The bundle cannot be generated again, so print it.
         Some(Err(error)) => {
-            writeln!(out, "The recovery bundle could not be written to the file ({error}). Here it is:\n{}", text.as_str())?;
+            writeln!(
+                out,
+                "The recovery bundle could not be written to the file ({error}). Here it is:\n{}",
+                text.as_str()
+            )?;
         }
         None => writeln!(out, "The new recovery bundle, shown only once:\n{}", text.as_str())?,
     }

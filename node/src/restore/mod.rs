@@ -1,17 +1,17 @@
 //! `woad restore`: creates a new cluster from a backup, with this machine as its first node.
 
 mod args;
-mod build;
 mod audit_chains;
+mod build;
 mod copy;
 pub(crate) mod drill;
-mod restore_point;
+mod messages;
 mod parts;
 mod plan;
 mod preview;
 mod prove;
+mod restore_point;
 mod scrub;
-mod messages;
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, BufRead as _, IsTerminal as _, Write as _};
@@ -24,8 +24,8 @@ use raft_store::RecoveryBundle;
 use raft_store::recovery::restore::{RestoreError, RestoreSession};
 use raft_store::trust::ClusterKey;
 use raft_store_core::Read as _;
-use woad_backup::{BackupKey, CredentialsFile, CryptoError, BackupKeyRing, BackupTarget, TargetError};
-use woad_identity::restore::{AuthorLookupError, RestorePlan, summarise_scrub, revocations_since};
+use woad_backup::{BackupKey, BackupKeyRing, BackupTarget, CredentialsFile, CryptoError, TargetError};
+use woad_identity::restore::{AuthorLookupError, RestorePlan, revocations_since, summarise_scrub};
 
 use crate::config::Config;
 use crate::store::StoreOptions;
@@ -104,7 +104,8 @@ fn read_bundle(path: &Path) -> Result<RecoveryBundle, RestoreCommandError> {
     let file = std::fs::File::open(path).map_err(RestoreCommandError::io(path.display()))?;
     let bytes = woad_text_file::read(file, MAX_BUNDLE_BYTES).map_err(RestoreCommandError::io(path.display()))?;
     let text = String::from_utf8_lossy(&bytes);
-    RecoveryBundle::from_text(text.trim()).map_err(|error| RestoreCommandError::InvalidBundle(format!("{}: {error}", path.display())))
+    RecoveryBundle::from_text(text.trim())
+        .map_err(|error| RestoreCommandError::InvalidBundle(format!("{}: {error}", path.display())))
 }
 
 /// Returns the bundle's cluster keys, newest first.
@@ -178,7 +179,8 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     let mut revocations = states.compare(revocations_since)?;
     for author in &args.leave_out {
         let excluded = revocations.without_author(author)?;
-        writeln!(out, "left out: the changes by {author} after the restore point ({excluded} revocations)").map_err(stdout())?;
+        writeln!(out, "left out: the changes by {author} after the restore point ({excluded} revocations)")
+            .map_err(stdout())?;
     }
     let changes = build::RestoreChanges {
         plan: states.compare(|past, last| RestorePlan::new(past, last, revocations))?,
@@ -191,7 +193,8 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Restor
     }
     preview::write_newer_clusters(&catalogue, incarnation, &mut out).map_err(stdout())?;
     preview::write_level(states.point.view(|view| Ok(view.level()))?, &mut out).map_err(stdout())?;
-    let contents = report.is_requested().then(|| states.inspect_contents(&changes.plan)).transpose()?.unwrap_or_default();
+    let contents =
+        report.is_requested().then(|| states.inspect_contents(&changes.plan)).transpose()?.unwrap_or_default();
     let read_seconds = read_start.elapsed().as_secs_f64();
     if !confirm(args)? {
         writeln!(out, "\nNothing was changed. To continue, pass --yes").map_err(stdout())?;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use futures::{Stream, StreamExt as _, stream};
 use tokio::task::{block_in_place, spawn};
-use woad_backup::{Backup, BackupKeyRing, BackupPart, PartError, BackupTarget, open_part};
+use woad_backup::{Backup, BackupKeyRing, BackupPart, BackupTarget, PartError, open_part};
 
 use super::RestoreCommandError;
 
@@ -30,9 +30,12 @@ pub(super) fn open_ahead(
                 Ok::<_, PartError>(plain)
             });
             let backup = &backup.manifest.name;
-            let plain = plain.map_err(|error| RestoreCommandError::damaged(&format!("{backup}/{}", part.name), backup, &error))?;
+            let plain = plain
+                .map_err(|error| RestoreCommandError::damaged(&format!("{backup}/{}", part.name), backup, &error))?;
             Ok((part, plain))
         })
     });
-    opening.buffered(READ_AHEAD).map(|opened| opened.unwrap_or_else(|error| Err(RestoreCommandError::UnusablePart(error.to_string()))))
+    opening
+        .buffered(READ_AHEAD)
+        .map(|opened| opened.unwrap_or_else(|error| Err(RestoreCommandError::UnusablePart(error.to_string()))))
 }

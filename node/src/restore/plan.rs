@@ -2,7 +2,9 @@
 
 use std::io::{self, Write};
 
-use woad_backup::{Backup, BackupCatalogue, LogGap, BackupKeyRing, IncarnationBackups, LogSegment, SignedDocumentError};
+use woad_backup::{
+    Backup, BackupCatalogue, BackupKeyRing, IncarnationBackups, LogGap, LogSegment, SignedDocumentError,
+};
 
 use super::restore_point::{RestorePoint, format_utc};
 
@@ -82,7 +84,11 @@ pub enum ReplayPlanError {
 }
 
 /// Returns the backups of the given cluster, or by default those of the bundle's cluster.
-pub(super) fn find_incarnation<'a>(catalogue: &'a BackupCatalogue, cluster_id: Option<&str>, bundle: &str) -> Result<&'a IncarnationBackups, ReplayPlanError> {
+pub(super) fn find_incarnation<'a>(
+    catalogue: &'a BackupCatalogue,
+    cluster_id: Option<&str>,
+    bundle: &str,
+) -> Result<&'a IncarnationBackups, ReplayPlanError> {
     let requested = cluster_id.map_or_else(|| bundle.to_owned(), |id| id.trim().to_ascii_lowercase());
     let available: Vec<&str> = catalogue.lives.iter().map(|incarnation| incarnation.cluster.as_str()).collect();
     match catalogue.find_incarnation(&requested) {
@@ -145,14 +151,20 @@ pub(super) struct ReplayPlan<'a> {
 /// Returns the error that explains why there is no complete backup.
 fn no_backup_error(incarnation: &IncarnationBackups) -> ReplayPlanError {
     match (incarnation.damaged.last(), incarnation.incomplete.last()) {
-        (Some(damaged), _) => ReplayPlanError::DamagedBackup { backup: damaged.name.clone(), reason: damaged.why.clone() },
+        (Some(damaged), _) => {
+            ReplayPlanError::DamagedBackup { backup: damaged.name.clone(), reason: damaged.why.clone() }
+        }
         (None, Some(incomplete)) => ReplayPlanError::IncompleteBackup(incomplete.name.clone()),
         (None, None) => ReplayPlanError::NoBackups,
     }
 }
 
 /// Finds the latest backup from which the log leads to the restore point.
-pub(super) fn build_plan<'a>(incarnation: &'a IncarnationBackups, until: Option<RestorePoint>, keys: &BackupKeyRing) -> Result<ReplayPlan<'a>, ReplayPlanError> {
+pub(super) fn build_plan<'a>(
+    incarnation: &'a IncarnationBackups,
+    until: Option<RestorePoint>,
+    keys: &BackupKeyRing,
+) -> Result<ReplayPlan<'a>, ReplayPlanError> {
     let newest = incarnation.backups.last().ok_or_else(|| no_backup_error(incarnation))?;
     let before = |index: u64, time_ms: u64| match until {
         None => true,
@@ -160,7 +172,8 @@ pub(super) fn build_plan<'a>(incarnation: &'a IncarnationBackups, until: Option<
         Some(RestorePoint::Time(requested)) => time_ms <= requested,
     };
     let metadata = |backup: &'a Backup| &backup.manifest.about;
-    let backup = incarnation.backups.iter().rev().find(|backup| before(metadata(backup).index, metadata(backup).time_ms));
+    let backup =
+        incarnation.backups.iter().rev().find(|backup| before(metadata(backup).index, metadata(backup).time_ms));
     // An older backup would work only if the log since then still exists, so the operator must decide.
     let after = backup.map(|backup| metadata(backup).index);
     let needed = incarnation.damaged.iter().rev().find(|damaged| {
@@ -188,9 +201,12 @@ pub(super) fn build_plan<'a>(incarnation: &'a IncarnationBackups, until: Option<
         let next = next.into_iter().chain(point.gap.map(|gap| (gap.before_index, gap.before_ms))).min();
         return Err(match (next, until) {
             (Some((before_index, _)), None) => ReplayPlanError::MissingLog { after_index: index, before_index },
-            (Some((before_index, before)), _) => {
-                ReplayPlanError::InLogGap { after: format_utc(time), after_index: index, before: format_utc(before), before_index }
-            }
+            (Some((before_index, before)), _) => ReplayPlanError::InLogGap {
+                after: format_utc(time),
+                after_index: index,
+                before: format_utc(before),
+                before_index,
+            },
             (None, _) => ReplayPlanError::TooLate { last: format_utc(time), index },
         });
     }
@@ -227,10 +243,7 @@ impl ReplayPlan<'_> {
         if self.ends_within_the_last_second() {
             let (index, time) = self.point.end();
             let at = format_utc(time);
-            writeln!(
-                out,
-                "last      log entry {index}, at {at}: any later entries in the same second were not saved"
-            )?;
+            writeln!(out, "last      log entry {index}, at {at}: any later entries in the same second were not saved")?;
         }
         Ok(())
     }

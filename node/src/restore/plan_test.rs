@@ -1,5 +1,5 @@
 use super::*;
-use crate::backup::testing::{key_ring, create_target_with};
+use crate::backup::testing::{create_target_with, key_ring};
 
 #[tokio::test]
 async fn partly_saved_second_is_restored_as_far_as_possible_with_a_notice() {
@@ -9,11 +9,14 @@ async fn partly_saved_second_is_restored_as_far_as_possible_with_a_notice() {
         build_plan(&incarnation, until, &key_ring()).unwrap().write_summary(&mut out).unwrap();
         String::from_utf8(out).unwrap()
     };
-    let words = "log entry 30, of 1970-01-01 00:00:03Z: what may have come after it in the same second was not saved";
+    let words = "log entry 30, at 1970-01-01 00:00:03Z: any later entries in the same second were not saved";
     let cut = summary(Some(RestorePoint::Time(3_999)));
     assert!(cut.contains(words), "{cut}");
     for whole in [None, Some(RestorePoint::Time(2_999)), Some(RestorePoint::Index(30))] {
         assert!(!summary(whole).contains("not saved"), "{whole:?}");
     }
-    assert!(matches!(build_plan(&incarnation, Some(RestorePoint::Time(4_999)), &key_ring()), Err(ReplayPlanError::TooLate { index: 30, .. })));
+    assert!(matches!(
+        build_plan(&incarnation, Some(RestorePoint::Time(4_999)), &key_ring()),
+        Err(ReplayPlanError::TooLate { index: 30, .. })
+    ));
 }

@@ -45,7 +45,11 @@ pub(super) fn write_level(level: ClusterLevel, out: &mut impl Write) -> io::Resu
 }
 
 /// Warns of other clusters with newer backups at the same target: an earlier restore of `restored` may have created them.
-pub(super) fn write_newer_clusters(catalogue: &BackupCatalogue, restored: &IncarnationBackups, out: &mut impl Write) -> io::Result<()> {
+pub(super) fn write_newer_clusters(
+    catalogue: &BackupCatalogue,
+    restored: &IncarnationBackups,
+    out: &mut impl Write,
+) -> io::Result<()> {
     for other in &catalogue.lives {
         if let Some(until) = other.restorable_until().filter(|until| Some(*until) > restored.restorable_until()) {
             writeln!(
@@ -135,7 +139,10 @@ mod tests {
 
     #[test]
     fn only_a_restore_of_an_earlier_level_warns_that_it_finalises_the_upgrade() {
-        assert!(capture_output(|out| write_level(ClusterLevel::RELEASE_0_3, out)).contains("raises the cluster level from 3 to"));
+        assert!(
+            capture_output(|out| write_level(ClusterLevel::RELEASE_0_3, out))
+                .contains("raises the cluster level from 3 to")
+        );
         assert_eq!(capture_output(|out| write_level(ClusterLevel::SUPPORTED, out)), "");
     }
 

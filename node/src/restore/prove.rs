@@ -5,12 +5,12 @@ use std::time::Instant;
 use data_encoding::HEXLOWER;
 use raft_store::recovery::restore::{RestoreSession, RestoreStateKind};
 use serde::Serialize;
-use woad_backup::{Backup, BackupKeyRing, IncarnationBackups, BackupTarget};
+use woad_backup::{Backup, BackupKeyRing, BackupTarget, IncarnationBackups};
 
 use super::RestoreCommandError;
 use super::build::load_state;
-use super::restore_point::RestorePoint;
 use super::plan::ReplayPath;
+use super::restore_point::RestorePoint;
 use crate::store::StoreOptions;
 
 /// The evidence that a state is identical when built in two ways.

@@ -36,7 +36,8 @@ pub(super) fn parse_restore_point(text: &str) -> Result<RestorePoint, String> {
     // Accept a time without seconds, and an offset without its colon or minutes.
     if let Some(zone_start) = after_day.find(['Z', '+', '-']).map(|zone_start| zone_start + 10) {
         let (local_time, offset) = normalized.split_at(zone_start);
-        let local_time = if local_time.matches(':').count() == 1 { format!("{local_time}:00") } else { local_time.to_owned() };
+        let local_time =
+            if local_time.matches(':').count() == 1 { format!("{local_time}:00") } else { local_time.to_owned() };
         let offset = match offset.len() {
             3 => format!("{offset}:00"),
             5 if !offset.contains(':') => format!("{}:{}", &offset[..3], &offset[3..]),

@@ -16,7 +16,7 @@ use raft_store::RecoveryBundle;
 use raft_store::backup::StateCopy;
 use raft_store::env::{Env as _, SystemEnv};
 use raft_store::recovery::restore::{RestoreOutcome, RestoreSession, RestoreStateKind};
-use raft_store::recovery::{StateLoader, RebuiltState};
+use raft_store::recovery::{RebuiltState, StateLoader};
 use raft_store::trust::earlier_keys::EarlierKeys;
 use raft_store::trust::join_tokens::JoinTokens;
 use raft_store::trust::keyring::{self, DataKeys};
@@ -26,14 +26,15 @@ use raft_store_core::{StoreRequest, Table as _, View};
 use tokio::signal::unix::{SignalKind, signal};
 use woad_identity::password::{self, HashParams, PasswordHash};
 use woad_identity::restore::{
-    ScrubSummary, ScrubCounts, ScrubFilter, generate_realm_secrets, set_shared_password, audit_scrub, list_password_batches, store_realm_secrets, scrub_steps,
+    ScrubCounts, ScrubFilter, ScrubSummary, audit_scrub, generate_realm_secrets, list_password_batches, scrub_steps,
+    set_shared_password, store_realm_secrets,
 };
 
 use super::build::{RebuiltStates, boxed_step};
 use super::preview::write_names;
 use super::{RestoreCommandError, remove_dir_with_retries};
 use crate::config::Config;
-use crate::store::{ClusterMember, UNREACHABLE_PEER_ADDRESS, StoreOptions, default_opener};
+use crate::store::{ClusterMember, StoreOptions, UNREACHABLE_PEER_ADDRESS, default_opener};
 
 /// The directory within the data directory in which a restore builds its state.
 const RESTORE_DIR: &str = "restore";
@@ -87,14 +88,19 @@ impl ScrubRun {
         let ScrubCounts { users, groups, clients } = scrubbed;
         let written = writeln!(out, "\nrewritten: {users} users, {groups} groups, {clients} clients");
         written.map_err(RestoreCommandError::io("standard output"))?;
-        let member = default_opener().start(self.first.clone()).await.map_err(|error| RestoreCommandError::Scrub(error.to_string()))?;
+        let member = default_opener()
+            .start(self.first.clone())
+            .await
+            .map_err(|error| RestoreCommandError::Scrub(error.to_string()))?;
         let copied = copy_retained(&*member, self.second.load(RestoreStateKind::Point)?, newest).await;
         member.shutdown().await;
         let state = tokio::task::block_in_place(|| copied?.finish().map_err(RestoreCommandError::from))?;
         state.unseal(std::slice::from_ref(&first.cluster_key))?;
         // The copy needs no earlier keys, because it has no earlier backups.
         let bundle = RecoveryBundle { earlier_keys: Vec::new(), ..first };
-        tokio::task::block_in_place(|| create_second_incarnation(self.second, state, &bundle, (backup, scrubbed), password))
+        tokio::task::block_in_place(|| {
+            create_second_incarnation(self.second, state, &bundle, (backup, scrubbed), password)
+        })
     }
 }
 
@@ -139,8 +145,13 @@ fn rewrite_records(
 }
 
 /// Copies the records that may be retained from the running first incarnation.
-async fn copy_retained(member: &dyn ClusterMember, mut to: StateLoader, newest: u32) -> Result<StateLoader, RestoreCommandError> {
-    let source = member.backup_source().ok_or_else(|| RestoreCommandError::Scrub("this store can't be copied".to_owned()))?;
+async fn copy_retained(
+    member: &dyn ClusterMember,
+    mut to: StateLoader,
+    newest: u32,
+) -> Result<StateLoader, RestoreCommandError> {
+    let source =
+        member.backup_source().ok_or_else(|| RestoreCommandError::Scrub("this store can't be copied".to_owned()))?;
     let mut state = None;
     for _ in 0..MAX_COPY_ATTEMPTS {
         match source.copy_state(&StoreRequest::new("restore:scrub")).await {
@@ -162,8 +173,9 @@ fn copy_state(mut state: StateCopy, to: &mut StateLoader, newest: u32) -> Result
     let newest = row_key(DataKeys::ID, &newest.to_bytes());
     let dropped_tables = [DataKeys::ID, EarlierKeys::ID, JoinTokens::ID].map(|table| row_key(table, &[]));
     let mut retained = ScrubFilter::default();
-    let mut is_copied =
-        |key: &[u8]| retained.should_copy(key) && (key == newest || !dropped_tables.iter().any(|table| key.starts_with(table)));
+    let mut is_copied = |key: &[u8]| {
+        retained.should_copy(key) && (key == newest || !dropped_tables.iter().any(|table| key.starts_with(table)))
+    };
     let read_error = || RestoreCommandError::io("the rewritten state");
     while let Some(piece) = state.next_piece().map_err(read_error())? {
         let (mut rest, mut kept) = (piece.plain.as_slice(), Vec::new());
@@ -222,7 +234,8 @@ pub(super) fn load_password_hash(path: Option<&PathBuf>) -> Result<Option<Passwo
 fn read_password(path: &Path) -> Result<PasswordHash, RestoreCommandError> {
     let file = File::open(path).and_then(|file| woad_text_file::read(file, MAX_PASSWORD_FILE_BYTES));
     let bytes = file.map_err(RestoreCommandError::io(path.display()))?;
-    let text = std::str::from_utf8(&bytes).map_err(|_| RestoreCommandError::Scrub(format!("{}: is not text", path.display())))?;
+    let text = std::str::from_utf8(&bytes)
+        .map_err(|_| RestoreCommandError::Scrub(format!("{}: is not text", path.display())))?;
     let mut salt = [0; 16];
     SystemEnv.fill_random(&mut salt);
     let hashed = password::hash(HashParams::default(), salt, text.trim_end_matches(['\r', '\n']));
@@ -246,8 +259,5 @@ pub(super) fn write_preview(summary: &ScrubSummary, has_password: bool, out: &mu
     write_names("Without personal data, free text, secrets and keys", &summary.rewritten, out)?;
     write_names("Generated again", &summary.renewed, out)?;
     write_names("Not in the copy", &[&["audit log"], &summary.omitted[..]].concat(), out)?;
-    writeln!(
-        out,
-        "{sign_in} Clients need new secrets: woadctl client rotate-secret. The copy has no backup schedule."
-    )
+    writeln!(out, "{sign_in} Clients need new secrets: woadctl client rotate-secret. The copy has no backup schedule.")
 }

@@ -10,13 +10,13 @@ use woad_outgoing::OutgoingClient;
 use zeroize::Zeroizing;
 
 use super::RunError;
-use super::peer_queries::PeerQueryHandler;
 use super::cluster_summary::ClusterSummaryProvider;
+use super::peer_queries::PeerQueryHandler;
 use crate::backup::BackupService;
 use crate::config::SecretText;
 use crate::foreign_callers::ForeignCallers;
 use crate::metrics::NodeMetrics;
-use crate::phase::{PhaseTransitionError, NodePhase};
+use crate::phase::{NodePhase, PhaseTransitionError};
 use crate::program::NodeBinary;
 use crate::status::ProcessStatus;
 use crate::store::{ClusterMember, StoreOpener, StoreOptions};
@@ -119,9 +119,11 @@ impl LifecycleState {
 
     /// Enters the starting phase to create or join a cluster, unless that has already happened.
     fn enter_starting(&self) -> Result<(), ClusterInitError> {
-        self.status.phases.enter(NodePhase::Starting).map_err(|transition: PhaseTransitionError| match transition.from {
-            NodePhase::Draining | NodePhase::Stopped => ClusterInitError::Failed(transition.to_string()),
-            _ => ClusterInitError::AlreadyInitialised,
+        self.status.phases.enter(NodePhase::Starting).map_err(|transition: PhaseTransitionError| {
+            match transition.from {
+                NodePhase::Draining | NodePhase::Stopped => ClusterInitError::Failed(transition.to_string()),
+                _ => ClusterInitError::AlreadyInitialised,
+            }
         })
     }
 }
@@ -129,7 +131,12 @@ impl LifecycleState {
 impl StoreLifecycle {
     /// Creates the lifecycle without opening the store.
     #[must_use]
-    pub fn new(status: Arc<ProcessStatus>, opener: Arc<dyn StoreOpener>, options: StoreOptions, dependencies: ServiceDependencies) -> Self {
+    pub fn new(
+        status: Arc<ProcessStatus>,
+        opener: Arc<dyn StoreOpener>,
+        options: StoreOptions,
+        dependencies: ServiceDependencies,
+    ) -> Self {
         Self(Arc::new(LifecycleState {
             status,
             opener,

@@ -17,10 +17,10 @@ use tokio_util::sync::CancellationToken;
 use woad_admin::{AdminState, OperatorToken};
 use woad_admission::{ConnectionCaps, ConnectionLimiter, IpNetwork};
 use woad_http::limits::SEND_BUFFER_BYTES;
-use woad_http::server::{ListenerConfig, ProxyProtocol, ListenSocket, TlsProvider, serve};
+use woad_http::server::{ListenSocket, ListenerConfig, ProxyProtocol, TlsProvider, serve};
 use woad_http::{LoadShedder, Peer, TrustedProxies};
 
-use super::{StoreLifecycle, RunError};
+use super::{RunError, StoreLifecycle};
 use crate::config::{self, Config, TrustedProxy, read_bounded};
 use crate::jobs::MessageDispatcher;
 use crate::metrics::NodeMetrics;
@@ -96,12 +96,22 @@ impl HttpsListeners {
 }
 
 /// Opens the operations listeners.
-pub(super) fn open_operations(config: &Config, shared: &ListenerDependencies, stop: &CancellationToken) -> Result<ListenerTasks, RunError> {
+pub(super) fn open_operations(
+    config: &Config,
+    shared: &ListenerDependencies,
+    stop: &CancellationToken,
+) -> Result<ListenerTasks, RunError> {
     let lifecycle: Arc<dyn woad_admin::NodeLifecycle> = Arc::clone(&shared.lifecycle) as _;
     let admin = AdminState { lifecycle, token: load_operator_token(config)? };
     let router = woad_admin::router(admin, shared.http.clone()).merge(probes::detailed_router(shared.probes()));
     let max = OPERATIONS_CONNECTIONS;
-    let limiter = || ConnectionLimiter::new(ConnectionCaps { total: max, per_source: max, fresh: max }, [], shared.metrics.operations.clone());
+    let limiter = || {
+        ConnectionLimiter::new(
+            ConnectionCaps { total: max, per_source: max, fresh: max },
+            [],
+            shared.metrics.operations.clone(),
+        )
+    };
 
     let path = config.socket_path();
     if let Some(dir) = path.parent().filter(|dir| *dir == config.node.data_dir) {
@@ -111,7 +121,13 @@ pub(super) fn open_operations(config: &Config, shared: &ListenerDependencies, st
     let to_error = |source| RunError::Listen { key: "operations.socket", source };
     let listener = UnixListener::from_std(listener).map_err(to_error)?;
     let mut tasks = JoinSet::new();
-    let limits = || ListenerConfig { connection_limiter: limiter(), drain_timeout: OPERATIONS_DRAIN_TIMEOUT, load: None, proxies: None, proxy_protocol: None };
+    let limits = || ListenerConfig {
+        connection_limiter: limiter(),
+        drain_timeout: OPERATIONS_DRAIN_TIMEOUT,
+        load: None,
+        proxies: None,
+        proxy_protocol: None,
+    };
     tasks.spawn(serve(ListenSocket::Unix(listener), None, router.clone(), stop.clone().cancelled_owned(), limits()));
     if let Some(address) = config.operations.listen {
         let listener = bind("operations.listen", address)?;
@@ -123,7 +139,11 @@ pub(super) fn open_operations(config: &Config, shared: &ListenerDependencies, st
 }
 
 /// Opens the HTTPS listeners.
-pub(super) fn open_https(config: &Config, shared: &ListenerDependencies, reload: &Arc<Notify>) -> Result<HttpsListeners, RunError> {
+pub(super) fn open_https(
+    config: &Config,
+    shared: &ListenerDependencies,
+    reload: &Arc<Notify>,
+) -> Result<HttpsListeners, RunError> {
     let certificate = load_certificate(config, shared, reload)?;
     let provide = |server: Arc<ServerConfig>| Arc::new(move || Arc::clone(&server)) as TlsProvider;
     let tls = certificate.as_ref().map(tls::server_config).transpose()?.map(provide);
@@ -168,7 +188,8 @@ pub(super) fn open_https(config: &Config, shared: &ListenerDependencies, reload:
         tasks.spawn(serve(ListenSocket::Tcp(listener), tls, router, stop.clone().cancelled_owned(), limits));
         tracing::info!(%address, tls = encrypted, "https listener open");
     }
-    let mut watchers = Vec::from_iter(certificate.clone().map(|reloader| tokio::spawn(reloader.watch()).abort_handle()));
+    let mut watchers =
+        Vec::from_iter(certificate.clone().map(|reloader| tokio::spawn(reloader.watch()).abort_handle()));
     // VOMS is served only if there is a certificate to serve it with.
     let serves_voms = certificate.is_some() || config.voms.certificate.is_some();
     if serves_voms || config.certificates.is_login_enabled() {
@@ -179,11 +200,16 @@ pub(super) fn open_https(config: &Config, shared: &ListenerDependencies, reload:
 
 /// Creates the connection limiter that all HTTPS listeners share.
 fn https_limiter(plan: &ResourcePlan, exempt: Vec<IpNetwork>, shared: &ListenerDependencies) -> Arc<ConnectionLimiter> {
-    let caps = ConnectionCaps { total: plan.connections, per_source: plan.connections_per_source, fresh: plan.connections };
+    let caps =
+        ConnectionCaps { total: plan.connections, per_source: plan.connections_per_source, fresh: plan.connections };
     ConnectionLimiter::new(caps, exempt, shared.metrics.https.clone())
 }
 
-fn load_certificate(config: &Config, shared: &ListenerDependencies, reload: &Arc<Notify>) -> Result<Option<Arc<CertificateReloader>>, RunError> {
+fn load_certificate(
+    config: &Config,
+    shared: &ListenerDependencies,
+    reload: &Arc<Notify>,
+) -> Result<Option<Arc<CertificateReloader>>, RunError> {
     let (Some(certificate), Some(key), false) = (&config.https.certificate, &config.https.key, config.https.plain)
     else {
         return Ok(None);

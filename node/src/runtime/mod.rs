@@ -1,11 +1,11 @@
 //! Runs a node from startup to shutdown.
 
-mod peer_queries;
+mod cluster_summary;
 mod controls;
 mod failure;
 mod lifecycle;
 mod listeners;
-mod cluster_summary;
+mod peer_queries;
 mod shutdown;
 mod voms;
 
@@ -17,25 +17,25 @@ use tokio::task::{AbortHandle, JoinHandle};
 use tokio_util::sync::CancellationToken;
 
 use woad_admission::{IpNetwork, Throttle, ThrottleLimits};
-use woad_http::{ClientCertificates, ClientCertValidator, LoadShedder, PasswordPool};
+use woad_http::{ClientCertValidator, ClientCertificates, LoadShedder, PasswordPool};
 use woad_outgoing::OutgoingClient;
 
 pub use controls::NodeControls;
-pub use lifecycle::StoreLifecycle;
 use lifecycle::ServiceDependencies;
+pub use lifecycle::StoreLifecycle;
 pub use listeners::{OPERATIONS_CONNECTIONS, OPERATIONS_DRAIN_TIMEOUT};
 
-use crate::backup::{BackupService, BackupScheduler};
+use crate::backup::{BackupScheduler, BackupService};
 use crate::config::Config;
 use crate::jobs;
 use crate::metrics::NodeMetrics;
 use crate::operations::socket::SocketError;
-use crate::phase::{PhaseTransitionError, NodePhase};
+use crate::phase::{NodePhase, PhaseTransitionError};
 use crate::rate_exchange;
 use crate::refusals::RejectionRecorderTask;
 use crate::resources::{self, OpenFileLimitError, ResourcePlan};
 use crate::status::ProcessStatus;
-use crate::store::{ClusterMember, StoreOpenError, StoreOpener, StoreOptions, DataDirState};
+use crate::store::{ClusterMember, DataDirState, StoreOpenError, StoreOpener, StoreOptions};
 use crate::supervisor::{self, StartupTimeoutExtender};
 use crate::support::SupportReporter;
 use crate::tls::CertificateLoadError;
@@ -132,7 +132,8 @@ pub async fn run(config: Config, opener: Arc<dyn StoreOpener>, controls: NodeCon
     let load = LoadShedder::new(plan.load, metrics.load.clone());
     let pressure = resources::watch(Arc::clone(&load), plan.memory, metrics.memory.clone());
     let pressure = tokio::spawn(pressure);
-    let shared = listeners::ListenerDependencies { status, lifecycle, http, metrics, plan, load, ca_directory, dispatcher };
+    let shared =
+        listeners::ListenerDependencies { status, lifecycle, http, metrics, plan, load, ca_directory, dispatcher };
 
     // The operations listener opens first and closes last, because it reports on everything else.
     let operations_stop = CancellationToken::new();
@@ -151,8 +152,10 @@ fn client_certificates(
     metrics: &NodeMetrics,
 ) -> Option<ClientCertificates> {
     let (ca_directory, voms_metrics) = (Arc::clone(ca_directory), metrics.voms.clone());
-    let validator =
-        ClientCertValidator::new(Arc::new(move || ca_directory.current()), Arc::new(move |reason| voms_metrics.record_certificate_rejected(reason)));
+    let validator = ClientCertValidator::new(
+        Arc::new(move || ca_directory.current()),
+        Arc::new(move |reason| voms_metrics.record_certificate_rejected(reason)),
+    );
     config.certificates.is_login_enabled().then(|| ClientCertificates::new(validator, config.certificates.port()))
 }
 
@@ -264,7 +267,8 @@ async fn start(
         RejectionRecorderTask::start(services.clone(), Arc::clone(&member), callers, shared.metrics.rejections.clone())
     };
     let rejections = shared.lifecycle.services().map(start_recorder);
-    let start_scheduler = |backups: Arc<BackupService>| backups.start_scheduler(Arc::clone(&member), shared.metrics.backups.clone());
+    let start_scheduler =
+        |backups: Arc<BackupService>| backups.start_scheduler(Arc::clone(&member), shared.metrics.backups.clone());
     let backups = shared.lifecycle.backups().map(start_scheduler).transpose().map_err(RunError::Threads)?;
     let jobs = start_jobs(shared, member, config.node.data_dir.clone());
     shared.status.phases.enter(NodePhase::Running)?;
@@ -274,7 +278,11 @@ async fn start(
     Ok(RunningTasks { https, voms, jobs, rejections, backups })
 }
 
-fn start_jobs(shared: &listeners::ListenerDependencies, member: Arc<dyn ClusterMember>, data_dir: std::path::PathBuf) -> JobTasks {
+fn start_jobs(
+    shared: &listeners::ListenerDependencies,
+    member: Arc<dyn ClusterMember>,
+    data_dir: std::path::PathBuf,
+) -> JobTasks {
     let stop = CancellationToken::new();
     let metrics = shared.metrics.jobs.clone();
     let services = shared.lifecycle.services();

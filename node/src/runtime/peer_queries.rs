@@ -8,10 +8,10 @@ use woad_http::Services;
 use crate::backup::BackupService;
 use crate::foreign_callers::ForeignCallers;
 use crate::metrics::NodeMetrics;
-use crate::program::{NodeSnapshot, NodeBinary};
+use crate::program::{NodeBinary, NodeSnapshot};
 use crate::status::ProcessStatus;
 use crate::support::{self, SupportReporter};
-use crate::{stats, log, rate_exchange};
+use crate::{log, rate_exchange, stats};
 
 /// The components that provide the responses to other nodes' queries.
 pub(super) struct PeerQueryHandler {

@@ -8,7 +8,7 @@ use super::RunError;
 use super::listeners::{HttpsListeners, ListenerDependencies};
 use crate::config::Config;
 use crate::tls::{CertificateFiles, CertificateReloader};
-use crate::voms::{VomsListeners, VomsDependencies};
+use crate::voms::{VomsDependencies, VomsListeners};
 
 /// The VOMS listeners and their background tasks.
 pub(super) struct VomsServer {
@@ -19,7 +19,11 @@ pub(super) struct VomsServer {
 
 impl VomsServer {
     /// Opens the listeners, if this node has a store and a certificate to serve.
-    pub(super) fn start(config: &Config, shared: &ListenerDependencies, https: &HttpsListeners) -> Result<Option<Self>, RunError> {
+    pub(super) fn start(
+        config: &Config,
+        shared: &ListenerDependencies,
+        https: &HttpsListeners,
+    ) -> Result<Option<Self>, RunError> {
         let Some(services) = shared.lifecycle.services() else { return Ok(None) };
         let mut watchers = JoinSet::new();
         let certificate = match (&config.voms.certificate, &config.voms.key, &https.certificate) {

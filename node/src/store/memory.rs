@@ -6,13 +6,13 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use parking_lot::Mutex;
 use prometheus::core::Collector;
 use raft_store_core::cluster::{
-    ClusterControl, ClusterError, ClusterStatus, DiskSpace, NodeHealth, IssuedJoinToken, JoinOptions, TrustStatus,
+    ClusterControl, ClusterError, ClusterStatus, DiskSpace, IssuedJoinToken, JoinOptions, NodeHealth, TrustStatus,
 };
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::{BoxFuture, StoreRequest};
 use raft_store_core::{NodeId, Store, Timestamp};
 
-use super::{BundleText, ClusterMember, StoreOpenError, StoreOpener, OpenFuture, StoreOptions, DataDirState};
+use super::{BundleText, ClusterMember, DataDirState, OpenFuture, StoreOpenError, StoreOpener, StoreOptions};
 use crate::config::SecretText;
 
 /// The only node of an in-memory cluster.
@@ -167,11 +167,18 @@ impl ClusterControl for MemoryControl {
         Box::pin(async { Ok(Vec::new()) })
     }
 
-    fn confirm_custody<'a>(&'a self, _: &'a raft_store_core::StoreRequest) -> BoxFuture<'a, Result<bool, ClusterError>> {
+    fn confirm_custody<'a>(
+        &'a self,
+        _: &'a raft_store_core::StoreRequest,
+    ) -> BoxFuture<'a, Result<bool, ClusterError>> {
         Box::pin(async { Ok(true) })
     }
 
-    fn transfer_leadership<'a>(&'a self, _: &'a StoreRequest, _: Option<NodeId>) -> BoxFuture<'a, Result<NodeId, ClusterError>> {
+    fn transfer_leadership<'a>(
+        &'a self,
+        _: &'a StoreRequest,
+        _: Option<NodeId>,
+    ) -> BoxFuture<'a, Result<NodeId, ClusterError>> {
         Box::pin(async { Ok(ONLY_NODE) })
     }
 }

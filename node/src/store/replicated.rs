@@ -9,7 +9,7 @@ use raft_store_core::Store;
 use raft_store_core::cluster::{ClusterControl, NodeHealth};
 use raft_store_core::store::BoxFuture;
 
-use super::{BundleText, ClusterMember, StoreOpenError, StoreOpener, OpenFuture, StoreOptions, DataDirState};
+use super::{BundleText, ClusterMember, DataDirState, OpenFuture, StoreOpenError, StoreOpener, StoreOptions};
 use crate::config::SecretText;
 
 /// Opens members of real clusters.

@@ -70,11 +70,21 @@ impl CertificateReloader {
     ///
     /// # Errors
     /// When the files cannot be read or are invalid.
-    pub fn open(files: CertificateFiles, metrics: TlsMetrics, reload_signal: Arc<Notify>) -> Result<Arc<Self>, CertificateLoadError> {
+    pub fn open(
+        files: CertificateFiles,
+        metrics: TlsMetrics,
+        reload_signal: Arc<Notify>,
+    ) -> Result<Arc<Self>, CertificateLoadError> {
         let last_versions = file_versions(&files);
         let loaded = load_certificate(&files)?;
         metrics.certificate_not_after.set(loaded.not_after);
-        Ok(Arc::new(Self { files, served: ArcSwap::new(loaded.key), last_versions: Mutex::new(last_versions), reload_signal, metrics }))
+        Ok(Arc::new(Self {
+            files,
+            served: ArcSwap::new(loaded.key),
+            last_versions: Mutex::new(last_versions),
+            reload_signal,
+            metrics,
+        }))
     }
 
     /// Checks the files every second, and whenever a reload is signalled. Runs indefinitely.
@@ -119,7 +129,8 @@ impl ResolvesServerCert for CertificateReloader {
 }
 
 fn load_certificate(files: &CertificateFiles) -> Result<LoadedCertificate, CertificateLoadError> {
-    let bytes = |path: &Path| read_bounded(path).map_err(|source| CertificateLoadError::Read { path: path.to_owned(), source });
+    let bytes =
+        |path: &Path| read_bounded(path).map_err(|source| CertificateLoadError::Read { path: path.to_owned(), source });
     Ok(pem::parse_certified_key(&bytes(&files.certificate)?, &bytes(&files.key)?)?)
 }
 

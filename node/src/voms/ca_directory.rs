@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use arc_swap::ArcSwapOption;
 use rustls::pki_types::UnixTime;
-use woad_grid_certificates::{ExpiredCrlPolicy, CaTrustStore};
+use woad_grid_certificates::{CaTrustStore, ExpiredCrlPolicy};
 
 /// The interval between checks of the directory. Only the files' timestamps are read, unless one has changed.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);

@@ -19,7 +19,7 @@ use woad_grid_certificates::handshake_rejection;
 use woad_http::server::TlsProvider;
 use woad_http::{Peer, RequestContext};
 use woad_identity::VoName;
-use woad_voms::{AttributeAuthority, ClientInfo, RequestParser, RequestParseError, VomsRequest};
+use woad_voms::{AttributeAuthority, ClientInfo, RequestParseError, RequestParser, VomsRequest};
 
 /// The time from accepting a connection to the end of the handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -122,7 +122,9 @@ async fn serve_connection(
 }
 
 /// Reads until the data is a complete request, or can never become one.
-async fn read_request(stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) -> io::Result<Result<VomsRequest, RequestParseError>> {
+async fn read_request(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+) -> io::Result<Result<VomsRequest, RequestParseError>> {
     let (mut incoming, mut buffer) = (RequestParser::new(), [0; BUFFER_SIZE]);
     let deadline = Instant::now() + REQUEST_TIMEOUT;
     loop {

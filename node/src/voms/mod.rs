@@ -1,8 +1,8 @@
 //! Listeners for VOMS clients: one for each VO of the cluster, opened and closed as VOs are created, changed and
 //! deleted.
 
-mod listener;
 mod ca_directory;
+mod listener;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -27,8 +27,8 @@ use woad_voms::{AttributeAuthority, VomsMetrics};
 
 use crate::config;
 use crate::tls::CertificateReloader;
-use listener::VoListener;
 pub use ca_directory::CaDirectory;
+use listener::VoListener;
 
 /// The interval between checks of the list of VOs, which is read from this node's local state.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -103,8 +103,11 @@ fn server_config(certificate: &Arc<CertificateReloader>) -> Result<Arc<ServerCon
 /// Reconciles the open listeners with the list of VOs, until `stop` is cancelled.
 async fn reconcile_listeners(dependencies: VomsDependencies, tls: TlsProvider, stop: CancellationToken) {
     let ca_directory = Arc::clone(&dependencies.ca_directory);
-    let authority =
-        AttributeAuthority::new(dependencies.services.clone(), Arc::new(move || ca_directory.current()), dependencies.metrics.clone());
+    let authority = AttributeAuthority::new(
+        dependencies.services.clone(),
+        Arc::new(move || ca_directory.current()),
+        dependencies.metrics.clone(),
+    );
     let authority = Arc::new(authority);
     let (mut open, mut tasks): (BTreeMap<VoName, OpenListener>, _) = (BTreeMap::new(), JoinSet::new());
     loop {

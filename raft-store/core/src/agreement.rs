@@ -125,7 +125,11 @@ pub fn evaluate_round(participants: &[RoundParticipant], is_over: bool) -> Agree
     let differ = values.iter().any(|value| Some(value) != values.first());
     let reachable = 2 * (best + unreported) > voters && !is_over;
     let unreadable = verdicts().any(|verdict| verdict == ReplicaVerdict::Damaged);
-    if !reachable && (differ || (unreadable && unreported == 0)) { AgreementOutcome::NoMajority } else { AgreementOutcome::Pending }
+    if !reachable && (differ || (unreadable && unreported == 0)) {
+        AgreementOutcome::NoMajority
+    } else {
+        AgreementOutcome::Pending
+    }
 }
 
 /// Compares one node's hash with those of all participants in its round.

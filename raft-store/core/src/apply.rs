@@ -10,7 +10,7 @@ use crate::layout::{self, RowValue};
 use crate::mutant::Mutant;
 use crate::outcomes::Outcomes;
 pub use crate::overlay::Overlay;
-pub use crate::position::{POSITION_KEY, ApplyPosition};
+pub use crate::position::{ApplyPosition, POSITION_KEY};
 use crate::read::AbortError;
 use crate::wire::{self, guard, mutation};
 
@@ -237,7 +237,12 @@ fn remove_expiry_entry(kv: &mut Overlay<'_>, row: &[u8]) -> Result<(), FatalAppl
     Ok(())
 }
 
-fn append_audit_event(kv: &mut Overlay<'_>, index: Revision, stamp: Timestamp, event: &wire::AuditEvent) -> Result<(), FatalApplyError> {
+fn append_audit_event(
+    kv: &mut Overlay<'_>,
+    index: Revision,
+    stamp: Timestamp,
+    event: &wire::AuditEvent,
+) -> Result<(), FatalApplyError> {
     let head_key = audit::head_key(&event.chain);
     let head = kv.get(Keyspace::State, &head_key)?.map_or(Ok(ChainHead::EMPTY), |bytes| ChainHead::parse(&bytes))?;
     let body_digest = audit::body_digest(&event.body);
@@ -258,7 +263,9 @@ fn prune_audit_chain(kv: &mut Overlay<'_>, removal: &wire::AuditPrune) -> Result
     if !bounded || base.head.count.checked_add(1) != Some(removal.from) {
         return Ok(());
     }
-    let Some(last) = kv.get(Keyspace::State, &audit::event_key(&removal.chain, removal.through))? else { return Ok(()) };
+    let Some(last) = kv.get(Keyspace::State, &audit::event_key(&removal.chain, removal.through))? else {
+        return Ok(());
+    };
     let last = StoredEvent::parse(removal.through, &last)?;
     for number in removal.from..=removal.through {
         kv.set(Keyspace::State, audit::event_key(&removal.chain, number), None);

@@ -3,13 +3,13 @@
 
 use prost::Message;
 
-use crate::ids::{IndexId, ClusterLevel, TableId};
+use crate::ids::{ClusterLevel, IndexId, TableId};
 use crate::key::Key;
 use crate::kv::{Keyspace, prefix_end};
 use crate::layout::{self, RowValue};
-use crate::read::{AbortError, AbortCause, Read};
+use crate::read::{AbortCause, AbortError, Read};
 use crate::row::Row as _;
-use crate::table::{self, Index, IndexEntry, IndexSet, RecordSet, Table, SetAccessPath};
+use crate::table::{self, Index, IndexEntry, IndexSet, RecordSet, SetAccessPath, Table};
 use crate::tx::Tx;
 
 /// The backfill progress of each late index, by index ID. Key 0 holds the level at which the cluster was created.
@@ -52,12 +52,19 @@ const MAX_ENTRIES_PER_STEP: usize = 256;
 pub fn init_cluster_level(tx: &mut Tx<'_>) -> Result<(), AbortError> {
     tx.raise_level(ClusterLevel::SUPPORTED);
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Backfills>(INITIAL_LEVEL_KEY, BackfillRow { initial_level: ClusterLevel::SUPPORTED.0, ..BackfillRow::default() })?;
+    let _ = tx.put::<Backfills>(
+        INITIAL_LEVEL_KEY,
+        BackfillRow { initial_level: ClusterLevel::SUPPORTED.0, ..BackfillRow::default() },
+    )?;
     Ok(())
 }
 
 /// Fails unless the index covers every record. Sets that are read through an index also need this check.
-pub(crate) fn ensure_index_readable<T: Table>(read: &impl Read, index: IndexId, name: &'static str) -> Result<(), AbortError> {
+pub(crate) fn ensure_index_readable<T: Table>(
+    read: &impl Read,
+    index: IndexId,
+    name: &'static str,
+) -> Result<(), AbortError> {
     let since = T::Indexes::since(index).unwrap_or(T::SINCE);
     if since <= T::SINCE {
         return Ok(());
@@ -65,7 +72,9 @@ pub(crate) fn ensure_index_readable<T: Table>(read: &impl Read, index: IndexId, 
     if read.level() < since {
         return Err(AbortCause::LevelTooLow(name).into());
     }
-    let initial_level = read.get::<Backfills>(&INITIAL_LEVEL_KEY)?.map_or(ClusterLevel::FIRST, |stored| ClusterLevel(stored.row.initial_level));
+    let initial_level = read
+        .get::<Backfills>(&INITIAL_LEVEL_KEY)?
+        .map_or(ClusterLevel::FIRST, |stored| ClusterLevel(stored.row.initial_level));
     if initial_level >= since || read.get::<Backfills>(&index.0)?.is_some_and(|stored| stored.row.done) {
         return Ok(());
     }
@@ -109,7 +118,8 @@ impl IndexBackfill {
 
 fn compute_index_entries<I: Index>(key: &[u8], fields: &[u8]) -> Result<Vec<IndexEntry>, AbortError> {
     let key = <I::Table as Table>::Key::from_bytes(key)?;
-    let row = <I::Table as Table>::Row::decode_fields(fields).map_err(|_| AbortError::corrupt(<I::Table as Table>::NAME))?;
+    let row =
+        <I::Table as Table>::Row::decode_fields(fields).map_err(|_| AbortError::corrupt(<I::Table as Table>::NAME))?;
     let mut entries = Vec::new();
     table::append_index_entries::<I>(&key, &row, ClusterLevel::SUPPORTED, &mut entries);
     Ok(entries)
@@ -120,8 +130,11 @@ fn compute_index_entries<I: Index>(key: &[u8], fields: &[u8]) -> Result<Vec<Inde
 /// # Errors
 /// An [`AbortError`], to be passed on with `?`.
 pub fn is_complete(read: &impl Read, index_backfill: &IndexBackfill) -> Result<bool, AbortError> {
-    let initial_level = read.get::<Backfills>(&INITIAL_LEVEL_KEY)?.map_or(ClusterLevel::FIRST, |stored| ClusterLevel(stored.row.initial_level));
-    Ok(initial_level >= index_backfill.since || read.get::<Backfills>(&index_backfill.index.0)?.is_some_and(|stored| stored.row.done))
+    let initial_level = read
+        .get::<Backfills>(&INITIAL_LEVEL_KEY)?
+        .map_or(ClusterLevel::FIRST, |stored| ClusterLevel(stored.row.initial_level));
+    Ok(initial_level >= index_backfill.since
+        || read.get::<Backfills>(&index_backfill.index.0)?.is_some_and(|stored| stored.row.done))
 }
 
 /// The result of a [`run_step`].

@@ -163,7 +163,8 @@ mod tests {
         assert_eq!(between(&changed, 1 << 40, 1 << 41), None);
         assert_eq!(between(&changed, 1 << 41, 1 << 41), Some(vec![]));
 
-        changed.record_batch(&Batch { writes: vec![WriteOp::Set(Keyspace::State, layout::row_key(USERS, b"x"), None)] });
+        changed
+            .record_batch(&Batch { writes: vec![WriteOp::Set(Keyspace::State, layout::row_key(USERS, b"x"), None)] });
         for _ in 0..2 {
             assert_eq!(between(&changed, 1 << 41, 1 << 42), None, "it does not say where the state is since");
         }

@@ -58,7 +58,10 @@ pub fn validate_entry(entry: &TxEntry, is_known_table: impl Fn(TableId) -> bool)
     Ok(())
 }
 
-fn validate_mutation(change: &mutation::Kind, is_known_table: &impl Fn(TableId) -> bool) -> Result<(), MalformedEntryError> {
+fn validate_mutation(
+    change: &mutation::Kind,
+    is_known_table: &impl Fn(TableId) -> bool,
+) -> Result<(), MalformedEntryError> {
     let is_valid = match change {
         mutation::Kind::Put(put) => return validate_row_key(&put.key, is_known_table),
         mutation::Kind::Delete(key) => return validate_row_key(key, is_known_table),
@@ -79,7 +82,10 @@ fn validate_mutation(change: &mutation::Kind, is_known_table: &impl Fn(TableId) 
 }
 
 fn validate_row_key(key: &[u8], is_known_table: &impl Fn(TableId) -> bool) -> Result<(), MalformedEntryError> {
-    let table = layout::parse_id(key).filter(|_| has_kind(key, &[KeyKind::Row])).map(TableId).ok_or(MalformedEntryError::Mutation)?;
+    let table = layout::parse_id(key)
+        .filter(|_| has_kind(key, &[KeyKind::Row]))
+        .map(TableId)
+        .ok_or(MalformedEntryError::Mutation)?;
     if is_known_table(table) { Ok(()) } else { Err(MalformedEntryError::Table(table)) }
 }
 
@@ -114,14 +120,26 @@ mod tests {
         assert_eq!(validate_single(None, put(&row)), Err(MalformedEntryError::Guard));
         assert_eq!(validate_single(guard(), None), Err(MalformedEntryError::Mutation));
         assert_eq!(validate_single(Some(guard::Kind::Absent(Vec::new())), put(&row)), Err(MalformedEntryError::Guard));
-        assert_eq!(validate_single(Some(guard::Kind::Absent(layout::meta_key("position"))), put(&row)), Err(MalformedEntryError::Guard));
+        assert_eq!(
+            validate_single(Some(guard::Kind::Absent(layout::meta_key("position"))), put(&row)),
+            Err(MalformedEntryError::Guard)
+        );
         assert_eq!(validate_single(guard(), put(&layout::meta_key("position"))), Err(MalformedEntryError::Mutation));
         assert_eq!(validate_single(guard(), put(&[1, 0])), Err(MalformedEntryError::Mutation));
         let foreign = layout::row_key(TableId(8), b"k");
         assert_eq!(validate_single(guard(), put(&foreign)), Err(MalformedEntryError::Table(TableId(8))));
-        assert_eq!(validate_single(guard(), Some(mutation::Kind::Delete(foreign))), Err(MalformedEntryError::Table(TableId(8))));
-        assert_eq!(validate_single(guard(), Some(mutation::Kind::Touch(row.clone()))), Err(MalformedEntryError::Mutation));
-        assert_eq!(validate_single(guard(), Some(mutation::Kind::Forget(row.clone()))), Err(MalformedEntryError::Mutation));
+        assert_eq!(
+            validate_single(guard(), Some(mutation::Kind::Delete(foreign))),
+            Err(MalformedEntryError::Table(TableId(8)))
+        );
+        assert_eq!(
+            validate_single(guard(), Some(mutation::Kind::Touch(row.clone()))),
+            Err(MalformedEntryError::Mutation)
+        );
+        assert_eq!(
+            validate_single(guard(), Some(mutation::Kind::Forget(row.clone()))),
+            Err(MalformedEntryError::Mutation)
+        );
         let above = ClusterLevel::SUPPORTED.0 + 1;
         assert_eq!(validate_single(guard(), Some(mutation::Kind::Level(above))), Err(MalformedEntryError::Mutation));
     }

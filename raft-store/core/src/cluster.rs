@@ -10,7 +10,7 @@ use zeroize::Zeroizing;
 use crate::agreement::AgreementStatus;
 use crate::health::ClusterHealth;
 use crate::ids::{NodeId, Revision, Timestamp};
-use crate::store::{BoxFuture, StoreRequest, StoreError};
+use crate::store::{BoxFuture, StoreError, StoreRequest};
 
 /// The free-space state of a node's disk (store.md 17).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -258,7 +258,11 @@ pub trait ClusterControl: Send + Sync {
         Box::pin(async { Err(ClusterError::Unsafe("cannot raise the cluster level: there is no cluster".to_owned())) })
     }
     /// Transfers leadership to a voter (`None`: the most up-to-date one). Returns once that voter is the leader.
-    fn transfer_leadership<'a>(&'a self, cx: &'a StoreRequest, to: Option<NodeId>) -> BoxFuture<'a, Result<NodeId, ClusterError>>;
+    fn transfer_leadership<'a>(
+        &'a self,
+        cx: &'a StoreRequest,
+        to: Option<NodeId>,
+    ) -> BoxFuture<'a, Result<NodeId, ClusterError>>;
     /// Returns this node's view of the agreement between replicas. Never waits for other nodes.
     fn agreement(&self) -> AgreementStatus {
         AgreementStatus::default()

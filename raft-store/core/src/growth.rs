@@ -34,7 +34,7 @@ pub fn creates_records(entry: &TxEntry, writable: impl Fn(TableId) -> bool) -> b
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::wire::{KeyRevision, Guard, IndexPut, Mutation, Put};
+    use crate::wire::{Guard, IndexPut, KeyRevision, Mutation, Put};
 
     fn entry(guards: Vec<guard::Kind>, changes: Vec<mutation::Kind>) -> TxEntry {
         TxEntry {

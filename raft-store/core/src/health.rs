@@ -219,8 +219,10 @@ fn self_reported_findings(id: u64, report: &MemberReport) -> Vec<HealthFinding> 
         DiskSpace::Ample => {}
         DiskSpace::Low => out.push(finding(
             "disk-low",
-            format!("the disk of node {id} is nearly full: if this affects the leader or a majority of nodes, new \
-                records are rejected"),
+            format!(
+                "the disk of node {id} is nearly full: if this affects the leader or a majority of nodes, new \
+                records are rejected"
+            ),
             "free some space there, or give it a larger disk",
         )),
         DiskSpace::Exhausted => out.push(finding(

@@ -146,11 +146,19 @@ fn every_summary_names_a_pending_promotion_once() {
     let mut members = members(3);
     members[2].is_promotion_pending = true;
     let health = |running: u64| evaluate_cluster(&members, &(1..=running).map(|id| (id, healthy_report())).collect());
-    assert_eq!(health(3).with_findings(Vec::new()).summary, "healthy: 2 voters, node 1 leads; node 3 is being promoted");
+    assert_eq!(
+        health(3).with_findings(Vec::new()).summary,
+        "healthy: 2 voters, node 1 leads; node 3 is being promoted"
+    );
     assert_eq!(health(2).findings[0].message, "node 3 is silent");
 
-    let added =
-        HealthFinding { code: "backup", node: None, message: "no backup".to_owned(), remedy: String::new(), seconds: None };
+    let added = HealthFinding {
+        code: "backup",
+        node: None,
+        message: "no backup".to_owned(),
+        remedy: String::new(),
+        seconds: None,
+    };
     for (running, start) in [
         (3, "degraded: no backup"),
         (2, "degraded: node 3 is silent (and 1 more)"),

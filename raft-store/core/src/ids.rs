@@ -103,9 +103,7 @@ impl ClusterLevel {
                 "cluster settings with their history, scheduled backups, read replicas, VOMS, sign-in with \
                  certificates, indexes on existing records"
             }
-            3 => {
-                "roles with a range and an expiry, multi-step sign-ins, messages that survive a change of leader"
-            }
+            3 => "roles with a range and an expiry, multi-step sign-ins, messages that survive a change of leader",
             4 => "outbox budgets by realm and destination, access reviews that can be cancelled and held",
             _ => "features unknown to this version",
         }

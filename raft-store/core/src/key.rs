@@ -149,10 +149,10 @@ macro_rules! integers {
     ($($int:ty),*) => {$(
         impl Key for $int {
             fn write(&self, to: &mut KeyWriter) {
-                to.fixed(&self.to_be_bytes());
+                to.write_fixed(&self.to_be_bytes());
             }
             fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
-                Ok(Self::from_be_bytes(from.fixed()?))
+                Ok(Self::from_be_bytes(from.read_fixed()?))
             }
         }
     )*};

@@ -8,11 +8,11 @@
 pub mod agreement;
 pub mod apply;
 pub mod audit;
+pub mod backfill;
 pub mod changed_keys;
 pub mod check;
 pub mod cluster;
 pub mod descriptor;
-pub mod backfill;
 pub mod growth;
 pub mod health;
 pub mod ids;
@@ -38,7 +38,7 @@ pub mod wire;
 
 pub use audit::{AuditChain, EncodedEvent};
 pub use descriptor::TableDescriptor;
-pub use ids::{AttemptId, IndexId, ClusterLevel, MarkerId, NodeId, Revision, SetId, TableId, Timestamp};
+pub use ids::{AttemptId, ClusterLevel, IndexId, MarkerId, NodeId, Revision, SetId, TableId, Timestamp};
 pub use key::{Key, KeyReader, KeyWriter};
 pub use kv::{Batch, Keyspace, Kv, KvError, ReadKv};
 pub use mutant::Mutant;
@@ -46,7 +46,12 @@ pub use read::{AbortError, PermissionDenial, Read};
 pub use row::Row;
 pub use sandbox::Sandbox;
 pub use seal::{SealedValue, Sealer};
-pub use store::{AfterCommit, AuditObserver, Backend, StoreResponse, Freshness, StoreRequest, Store, StoreError, TxDecision};
-pub use table::{BlindWriteTable, Index, IndexSet, Marker, RecordSet, SetList, StoredRecord, Table, DuplicateKeyError, SetAccessPath, UniqueIndex};
+pub use store::{
+    AfterCommit, AuditObserver, Backend, Freshness, Store, StoreError, StoreRequest, StoreResponse, TxDecision,
+};
+pub use table::{
+    BlindWriteTable, DuplicateKeyError, Index, IndexSet, Marker, RecordSet, SetAccessPath, SetList, StoredRecord,
+    Table, UniqueIndex,
+};
 pub use tx::{EvaluatedTx, Tx};
 pub use view::View;

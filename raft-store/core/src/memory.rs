@@ -8,17 +8,17 @@ use parking_lot::Mutex;
 use prost::Message;
 use zeroize::Zeroizing;
 
-use crate::apply::{self, Overlay, ApplyPosition, ApplyVerdict};
+use crate::apply::{self, ApplyPosition, ApplyVerdict, Overlay};
+use crate::backfill;
 use crate::changed_keys::ChangedKeys;
 use crate::check::validate_entry;
 use crate::descriptor::TableDescriptor;
-use crate::backfill;
 use crate::ids::{AttemptId, ClusterLevel, Revision, TableId, Timestamp};
 use crate::kv::{Batch, Keyspace, Kv, KvError, KvPair, ReadKv, WriteOp};
 use crate::outcomes::Outcomes;
 use crate::read::AbortError;
 use crate::seal::{SealError, SealedValue, Sealer};
-use crate::store::{Backend, BoxFuture, StoreResponse, Freshness, StoreRequest, StoreError, TxDecision, TxFn, ViewFn};
+use crate::store::{Backend, BoxFuture, Freshness, StoreError, StoreRequest, StoreResponse, TxDecision, TxFn, ViewFn};
 use crate::table::Table as _;
 use crate::tx::Tx;
 use crate::view::View;
@@ -27,7 +27,7 @@ use crate::wire;
 mod counters;
 
 use counters::{CountingKv, ReadCounters};
-pub use counters::{ReadCounts, EntrySize};
+pub use counters::{EntrySize, ReadCounts};
 
 type KvMap = BTreeMap<(Keyspace, Vec<u8>), Vec<u8>>;
 
@@ -199,7 +199,13 @@ impl MemoryStore {
         let (kv, outcomes) = (replica.kv.fork(), Outcomes::default());
         let written = kv.write(Batch { writes: vec![position.to_write_op()] });
         debug_assert!(written.is_ok(), "in-memory writes cannot fail");
-        let replica = Mutex::new(MemoryReplica { kv, outcomes, position, now: replica.now, last_entry_size: EntrySize::default() });
+        let replica = Mutex::new(MemoryReplica {
+            kv,
+            outcomes,
+            position,
+            now: replica.now,
+            last_entry_size: EntrySize::default(),
+        });
         Arc::new(Self { replica, tables: self.tables.clone(), counters: ReadCounters::default() })
     }
 
@@ -269,7 +275,10 @@ impl MemoryStore {
         View::open(&counted, &PlainSealer, now).and_then(|view| f(&view)).map_err(|abort| to_store_error(&abort))
     }
 
-    fn commit(&self, f: &mut dyn FnMut(&mut Tx<'_>) -> Result<TxDecision<()>, AbortError>) -> Result<StoreResponse<()>, StoreError> {
+    fn commit(
+        &self,
+        f: &mut dyn FnMut(&mut Tx<'_>) -> Result<TxDecision<()>, AbortError>,
+    ) -> Result<StoreResponse<()>, StoreError> {
         let mut replica = self.replica.lock();
         let snapshot = replica.kv.snapshot();
         let now = replica.now.max(replica.position.clock);
@@ -278,11 +287,14 @@ impl MemoryStore {
         let mut tx = Tx::new(view);
         let index = Revision(replica.position.applied.0 + 1);
         match f(&mut tx).map_err(|abort| to_store_error(&abort))? {
-            TxDecision::NoWrite(()) => Ok(StoreResponse { value: (), revision: replica.position.applied, age: Duration::ZERO }),
+            TxDecision::NoWrite(()) => {
+                Ok(StoreResponse { value: (), revision: replica.position.applied, age: Duration::ZERO })
+            }
             TxDecision::Commit(()) => {
                 let mut attempt = [0; 16];
                 attempt[..8].copy_from_slice(&index.0.to_be_bytes());
-                let entry = tx.finish(AttemptId(attempt), now.plus_ms(5_000)).map_err(|abort| to_store_error(&abort))?;
+                let entry =
+                    tx.finish(AttemptId(attempt), now.plus_ms(5_000)).map_err(|abort| to_store_error(&abort))?;
                 validate_entry(&entry, |table| self.tables.contains(&table)).map_err(|_| StoreError::Stopped)?;
                 let bytes = entry.encode_to_vec();
                 let mut entry = wire::TxEntry::decode(bytes.as_slice()).map_err(|_| StoreError::Stopped)?;
@@ -321,7 +333,11 @@ fn to_store_error(abort: &AbortError) -> StoreError {
 }
 
 impl Backend for MemoryStore {
-    fn transact<'a>(&'a self, _: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+    fn transact<'a>(
+        &'a self,
+        _: &'a StoreRequest,
+        f: &'a mut TxFn<'_>,
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         let result = self.commit(f);
         Box::pin(std::future::ready(result))
     }

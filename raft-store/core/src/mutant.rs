@@ -91,7 +91,8 @@ impl Mutant {
     #[cfg(feature = "mutants")]
     #[must_use]
     pub fn is_active(self) -> bool {
-        static CHOSEN: std::sync::LazyLock<Option<String>> = std::sync::LazyLock::new(|| std::env::var(MUTANT_ENV_VAR).ok());
+        static CHOSEN: std::sync::LazyLock<Option<String>> =
+            std::sync::LazyLock::new(|| std::env::var(MUTANT_ENV_VAR).ok());
         CHOSEN.as_deref() == Some(self.name())
     }
 }

@@ -5,7 +5,7 @@ use std::collections::{HashMap, VecDeque};
 
 use prost::Message;
 
-use crate::apply::{AppliedEntry, Overlay, ApplyVerdict};
+use crate::apply::{AppliedEntry, ApplyVerdict, Overlay};
 use crate::ids::{AttemptId, Revision, Timestamp};
 use crate::kv::{Keyspace, ReadKv, WriteOp};
 use crate::limits::{OUTCOME_PURGE_STEP, OUTCOME_RETENTION_MS};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::apply::{self, Overlay, ApplyVerdict};
+use crate::apply::{self, ApplyVerdict, Overlay};
 use crate::ids::{AttemptId, Revision};
 use crate::kv::{Keyspace, KvError, KvPair, ReadKv, WriteOp};
 use crate::limits::MAX_DEADLINE_MS;
@@ -37,7 +37,10 @@ impl<'a> Sandbox<'a> {
     ///
     /// # Errors
     /// When the transaction aborts or is too large. The state is unchanged then.
-    pub fn transact<A>(&mut self, run: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError>) -> Result<A, AbortError> {
+    pub fn transact<A>(
+        &mut self,
+        run: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError>,
+    ) -> Result<A, AbortError> {
         let view = self.view()?;
         let (mut position, now) = (view.position(), view.now());
         let mut tx = Tx::new(view);
@@ -92,7 +95,7 @@ impl ReadKv for Sandbox<'_> {
 mod tests {
     use super::*;
     use crate::memory::MemoryStore;
-    use crate::{TableDescriptor, Table, TableId, Timestamp};
+    use crate::{Table, TableDescriptor, TableId, Timestamp};
 
     struct Numbers;
 

@@ -131,7 +131,11 @@ pub type ViewFn<'a> = dyn FnMut(&View<'_>) -> Result<(), AbortError> + Send + 'a
 /// The implementation behind a [`Store`]: replicated or in-memory.
 pub trait Backend: Send + Sync {
     /// See [`Store::transact`].
-    fn transact<'a>(&'a self, cx: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>>;
+    fn transact<'a>(
+        &'a self,
+        cx: &'a StoreRequest,
+        f: &'a mut TxFn<'_>,
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>>;
     /// See [`Store::view`].
     fn view<'a>(
         &'a self,

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::ids::{IndexId, ClusterLevel, MarkerId, Revision, SetId, TableId, Timestamp};
+use crate::ids::{ClusterLevel, IndexId, MarkerId, Revision, SetId, TableId, Timestamp};
 use crate::key::{Key, KeyWriter};
 use crate::layout;
 use crate::row::Row;
@@ -197,7 +197,10 @@ pub(crate) fn append_index_entries<I: Index>(
 ) {
     const {
         let is_late = I::SINCE.0 > <I::Table as Table>::SINCE.0;
-        assert!(!(I::UNIQUE && is_late), "an index added after its table cannot be unique: existing records may share a key");
+        assert!(
+            !(I::UNIQUE && is_late),
+            "an index added after its table cannot be unique: existing records may share a key"
+        );
     }
     if level < I::SINCE {
         return;
@@ -207,7 +210,12 @@ pub(crate) fn append_index_entries<I: Index>(
     }
 }
 
-fn append_epoch_keys<S: RecordSet>(key: &<S::Table as Table>::Key, row: &<S::Table as Table>::Row, level: ClusterLevel, out: &mut Vec<Vec<u8>>) {
+fn append_epoch_keys<S: RecordSet>(
+    key: &<S::Table as Table>::Key,
+    row: &<S::Table as Table>::Row,
+    level: ClusterLevel,
+    out: &mut Vec<Vec<u8>>,
+) {
     if level < S::SINCE {
         return;
     }

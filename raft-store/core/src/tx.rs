@@ -17,10 +17,10 @@ use crate::key::Key;
 use crate::kv::{Keyspace, ReadKv};
 use crate::layout;
 use crate::mutant::Mutant;
-use crate::read::{AbortError, AbortCause, Read};
+use crate::read::{AbortCause, AbortError, Read};
 use crate::row::{Row, preserve_unknown_fields};
 use crate::seal::SealedValue;
-use crate::table::{BlindWriteTable, IndexEntry, IndexSet, Marker, SetList, StoredRecord, Table, DuplicateKeyError};
+use crate::table::{BlindWriteTable, DuplicateKeyError, IndexEntry, IndexSet, Marker, SetList, StoredRecord, Table};
 use crate::view::{RawRecord, View};
 use crate::wire;
 
@@ -119,7 +119,11 @@ impl<'a> Tx<'a> {
     }
 
     /// Reads back this transaction's own write at a key.
-    fn read_own_write<T: Table>(&self, pending: &PendingWrite, key: &T::Key) -> Result<Option<StoredRecord<T>>, AbortError> {
+    fn read_own_write<T: Table>(
+        &self,
+        pending: &PendingWrite,
+        key: &T::Key,
+    ) -> Result<Option<StoredRecord<T>>, AbortError> {
         match pending {
             PendingWrite::Put { fields, expires } if expires.is_none_or(|at| self.view.now() < at) => {
                 Ok(Some(StoredRecord::uncommitted(key.clone(), decode::<T>(fields)?)))
@@ -234,7 +238,12 @@ impl<'a> Tx<'a> {
     /// unless `from` is the oldest remaining event. `checkpoint` attests to the head after `through`.
     pub fn prune_audit(&mut self, chain: &AuditChain, from: u64, through: u64, checkpoint: Vec<u8>) {
         let chain = chain.name().to_owned();
-        self.audit_mutations.push(wire::mutation::Kind::AuditPrune(wire::AuditPrune { chain, from, through, checkpoint }));
+        self.audit_mutations.push(wire::mutation::Kind::AuditPrune(wire::AuditPrune {
+            chain,
+            from,
+            through,
+            checkpoint,
+        }));
     }
 
     /// Removes the body of an event; the chain can still be verified.
@@ -263,7 +272,12 @@ impl<'a> Tx<'a> {
     }
 
     /// Adds index entries for an existing record, without changing the record.
-    pub(crate) fn add_index_entries(&mut self, physical: Vec<u8>, typed: &[u8], entries: Vec<IndexEntry>) -> Result<(), AbortError> {
+    pub(crate) fn add_index_entries(
+        &mut self,
+        physical: Vec<u8>,
+        typed: &[u8],
+        entries: Vec<IndexEntry>,
+    ) -> Result<(), AbortError> {
         let revision = self.view.get_raw(&physical)?.map(|raw| raw.revision);
         self.guard(physical, revision);
         self.index.extend(entries.into_iter().map(|entry| (entry.key, Some(typed.to_vec()))));

@@ -15,7 +15,8 @@ use crate::read::{AbortError, Read};
 use crate::row::Row;
 use crate::seal::{SealedValue, Sealer};
 use crate::table::{
-    Index, Marker, RecordSet, StoredRecord, Table, SetAccessPath, UniqueIndex, index_entry_key, is_index_declared, is_set_declared,
+    Index, Marker, RecordSet, SetAccessPath, StoredRecord, Table, UniqueIndex, index_entry_key, is_index_declared,
+    is_set_declared,
 };
 
 /// Reads from one snapshot at one cluster time.
@@ -118,7 +119,8 @@ impl<'a> View<'a> {
             let done = pairs.len() < batch_size;
             for (key, value) in pairs {
                 let parsed = RowValue::parse(&value)?;
-                let raw = RawRecord { revision: parsed.revision, expires: parsed.expires, fields: parsed.fields.to_vec() };
+                let raw =
+                    RawRecord { revision: parsed.revision, expires: parsed.expires, fields: parsed.fields.to_vec() };
                 if raw.is_live(self.now) && out.len() < limit {
                     out.push(raw.decode(T::Key::from_bytes(layout::typed_part(&key))?)?);
                 }
@@ -177,7 +179,11 @@ impl<'a> View<'a> {
             let done = pairs.len() < batch_size;
             for (key, value) in pairs {
                 if out.len() < limit {
-                    out.extend(self.get::<I::Table>(&<I::Table as Table>::Key::from_bytes(layout::parse_index_target(&value))?)?);
+                    out.extend(
+                        self.get::<I::Table>(&<I::Table as Table>::Key::from_bytes(layout::parse_index_target(
+                            &value,
+                        ))?)?,
+                    );
                 }
                 from = key;
                 from.push(0);
@@ -253,7 +259,9 @@ impl<'a> View<'a> {
     /// # Errors
     /// When storage fails.
     pub fn audit_head(&self, chain: &str) -> Result<ChainHead, AbortError> {
-        self.kv.get(Keyspace::State, &audit::head_key(chain))?.map_or(Ok(ChainHead::EMPTY), |bytes| ChainHead::parse(&bytes))
+        self.kv
+            .get(Keyspace::State, &audit::head_key(chain))?
+            .map_or(Ok(ChainHead::EMPTY), |bytes| ChainHead::parse(&bytes))
     }
 
     /// Returns the base at which an audit chain starts.
@@ -261,7 +269,9 @@ impl<'a> View<'a> {
     /// # Errors
     /// When storage fails.
     pub fn audit_base(&self, chain: &str) -> Result<ChainBase, AbortError> {
-        self.kv.get(Keyspace::State, &audit::base_key(chain))?.map_or(Ok(ChainBase::UNPRUNED), |bytes| ChainBase::parse(&bytes))
+        self.kv
+            .get(Keyspace::State, &audit::base_key(chain))?
+            .map_or(Ok(ChainBase::UNPRUNED), |bytes| ChainBase::parse(&bytes))
     }
 
     /// Returns at most `limit` events of a chain, starting at number `from`.

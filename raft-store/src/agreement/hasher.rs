@@ -66,7 +66,8 @@ impl StateHasher {
         let (snapshot_taken, snapshot_ready) = sync_channel::<()>(0);
         let shared = Arc::clone(shared);
         let thread = std::thread::Builder::new().name("hash".to_owned()).spawn(move || {
-            let mut pace = DutyCyclePacer { should_continue: || shared.hasher.should_continue(index), since: Instant::now() };
+            let mut pace =
+                DutyCyclePacer { should_continue: || shared.hasher.should_continue(index), since: Instant::now() };
             let snapshot_taken = || {
                 // An error means that apply is no longer waiting.
                 let _ = snapshot_taken.send(());
@@ -79,7 +80,9 @@ impl StateHasher {
                 let _ = snapshot_ready.recv();
                 *this.running.lock() = Some(thread);
             }
-            Err(error) => tracing::error!(%error, "failed to start the thread that hashes the state; this node will not report a hash"),
+            Err(error) => {
+                tracing::error!(%error, "failed to start the thread that hashes the state; this node will not report a hash")
+            }
         }
     }
 

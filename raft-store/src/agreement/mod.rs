@@ -6,14 +6,14 @@
 //! quarantines itself; a leader transfers leadership first. If no digest has a majority, every node raises an alarm and
 //! none is quarantined, because the correct state is unknown. A node that restarts during a round does not report.
 
-mod tasks;
 mod hasher;
 mod metrics;
 mod quarantine;
 mod rows;
+mod tasks;
 
-pub(crate) use tasks::{AgreementTasks, request_round};
-pub(crate) use hasher::{HashReport, StateHasher, Pacer, NoopPacer};
+pub(crate) use hasher::{HashReport, NoopPacer, Pacer, StateHasher};
 pub(crate) use metrics::AgreementMetrics;
 pub(crate) use quarantine::Quarantine;
-pub(crate) use rows::{TABLES, is_round_start, begin_round, load_status};
+pub(crate) use rows::{TABLES, begin_round, is_round_start, load_status};
+pub(crate) use tasks::{AgreementTasks, request_round};

@@ -1,10 +1,13 @@
 //! The replicated records of agreement: one for the latest round, and one for each node's latest hash report.
 
 use prost::Message;
-use raft_store_core::agreement::{AgreementOutcome, AgreementStatus, RoundParticipant, StateHash, ROUND_JOIN_WINDOW_MS, ROUND_TIMEOUT_MS, AgreementRound, evaluate_round};
+use raft_store_core::agreement::{
+    AgreementOutcome, AgreementRound, AgreementStatus, ROUND_JOIN_WINDOW_MS, ROUND_TIMEOUT_MS, RoundParticipant,
+    StateHash, evaluate_round,
+};
 use raft_store_core::apply::{AppliedEntry, ApplyVerdict};
 use raft_store_core::{
-    AbortError, TableDescriptor, Key, NodeId, Read, Revision, StoredRecord, Table, TableId, Timestamp, Tx, layout, wire,
+    AbortError, Key, NodeId, Read, Revision, StoredRecord, Table, TableDescriptor, TableId, Timestamp, Tx, layout, wire,
 };
 
 use super::HashReport;
@@ -65,7 +68,8 @@ impl Table for HashReports {
 }
 
 /// The tables of this module.
-pub(crate) const TABLES: [TableDescriptor; 2] = [TableDescriptor::for_table::<Rounds>(), TableDescriptor::for_table::<HashReports>()];
+pub(crate) const TABLES: [TableDescriptor; 2] =
+    [TableDescriptor::for_table::<Rounds>(), TableDescriptor::for_table::<HashReports>()];
 
 /// Returns whether an applied entry starts a round. This node must then hash its state at this index.
 pub(crate) fn is_round_start(entry: &wire::TxEntry, applied: &AppliedEntry) -> bool {

@@ -4,9 +4,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::agreement::{AgreementOutcome, AgreementStatus, ROUND_INTERVAL_MS, StateHash, ReplicaVerdict, evaluate_replica};
+use raft_store_core::agreement::{
+    AgreementOutcome, AgreementStatus, ROUND_INTERVAL_MS, ReplicaVerdict, StateHash, evaluate_replica,
+};
 use raft_store_core::cluster::ClusterError;
-use raft_store_core::{StoreRequest, Revision, Store, TxDecision, View};
+use raft_store_core::{Revision, Store, StoreRequest, TxDecision, View};
 use tokio_util::sync::CancellationToken;
 
 use super::{AgreementMetrics, HashReport, begin_round, load_status, rows};
@@ -89,7 +91,9 @@ impl AgreementTasks {
             } else {
                 continue;
             };
-            match request_round(&self.cluster, &self.internal_store, &StoreRequest::new("agreement"), &reason, missed).await {
+            match request_round(&self.cluster, &self.internal_store, &StoreRequest::new("agreement"), &reason, missed)
+                .await
+            {
                 Ok(_) => installed = installs,
                 Err(error) => tracing::warn!(%error, "failed to start a comparison of the replicas"),
             }
@@ -100,7 +104,10 @@ impl AgreementTasks {
     /// restart, so its log entry will not be applied here again.
     fn find_missed_round(&self) -> Option<Revision> {
         let round = self.status()?.round.filter(|round| round.outcome == AgreementOutcome::Pending)?;
-        let silent = round.participants.iter().any(|requested| requested.node.0 == self.cluster.node && requested.hash.is_none());
+        let silent = round
+            .participants
+            .iter()
+            .any(|requested| requested.node.0 == self.cluster.node && requested.hash.is_none());
         let at = Revision(round.index);
         (silent && !self.cluster.shared.hasher.has_reached(at)).then_some(at)
     }
@@ -148,7 +155,9 @@ impl AgreementTasks {
             });
             match report.await {
                 Ok(_) => return,
-                Err(error) => tracing::warn!(%error, "failed to write this node's hash for a comparison of the replicas"),
+                Err(error) => {
+                    tracing::warn!(%error, "failed to write this node's hash for a comparison of the replicas")
+                }
             }
             if tokio::time::timeout(RETRY_INTERVAL, self.stop.cancelled()).await.is_ok() {
                 return;
@@ -173,10 +182,9 @@ impl AgreementTasks {
             tracing::error!(index = round.index, agreement = round.outcome.name(), "the replicas differ");
         }
         self.metrics.mismatch.set(i64::from(is_mismatch));
-        let diverged = round
-            .participants
-            .iter()
-            .filter(|node| matches!(evaluate_replica(node, &round.participants), ReplicaVerdict::Differs | ReplicaVerdict::Damaged));
+        let diverged = round.participants.iter().filter(|node| {
+            matches!(evaluate_replica(node, &round.participants), ReplicaVerdict::Differs | ReplicaVerdict::Damaged)
+        });
         self.cluster.quarantine.set_diverged(diverged.map(|node| node.node.0).collect());
         let own = round.participants.iter().find(|node| node.node.0 == self.cluster.node);
         if own.is_some_and(|own| evaluate_replica(own, &round.participants) == ReplicaVerdict::Differs) {

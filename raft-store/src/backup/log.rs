@@ -46,12 +46,19 @@ pub(crate) fn entry_timestamp(entry: &Entry) -> Option<u64> {
 }
 
 impl LogCopy {
-    pub(super) fn read(log: &LogStore, after: u64, applied: u64, max_bytes: usize) -> Result<Option<Self>, LogCopyError> {
+    pub(super) fn read(
+        log: &LogStore,
+        after: u64,
+        applied: u64,
+        max_bytes: usize,
+    ) -> Result<Option<Self>, LogCopyError> {
         if applied <= after {
             return Ok(None);
         }
         let entries = log.read_committed(after + 1, applied + 1, max_bytes)?;
-        let (Some(first), Some(last)) = (entries.first(), entries.last()) else { return Err(LogCopyError::Purged(after)) };
+        let (Some(first), Some(last)) = (entries.first(), entries.last()) else {
+            return Err(LogCopyError::Purged(after));
+        };
         if first.log_id.index != after + 1 {
             return Err(LogCopyError::Purged(after));
         }

@@ -1,19 +1,19 @@
 //! Reads for backups from a running node: a copy of the state at one log index, and the log entries after it.
 
+pub(crate) mod framing;
 mod log;
 mod log_retention;
-pub(crate) mod framing;
 mod state;
 
 use std::sync::Arc;
 
-use raft_store_core::{Freshness, StoreRequest, StoreError, View};
+use raft_store_core::{Freshness, StoreError, StoreRequest, View};
 use zeroize::Zeroizing;
 
 pub(crate) use log::entry_timestamp;
 pub use log::{LogCopy, LogCopyError};
 pub use log_retention::BackupLogRetention;
-pub use state::{StatePiece, StateCopy};
+pub use state::{StateCopy, StatePiece};
 
 use crate::cluster::Cluster;
 use crate::recovery::INCARNATION_BITS;

@@ -4,7 +4,7 @@ use std::io;
 use std::sync::Arc;
 
 use super::{CopyPosition, framing};
-use crate::machine::{ChunkReader, StreamHeader, STATE_FAMILY, SharedState, copy_state, read_position};
+use crate::machine::{ChunkReader, STATE_FAMILY, SharedState, StreamHeader, copy_state, read_position};
 use crate::proto::snapshot_chunk::Part;
 use crate::recovery::INCARNATION_BITS;
 use crate::types::Vote;

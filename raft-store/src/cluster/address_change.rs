@@ -43,7 +43,9 @@ impl Cluster {
     /// Announces this node's address to another member, if the cluster has recorded a different one.
     pub(crate) async fn announce_address(&self) {
         let Some((own, recorded)) = self.find_address_change() else { return };
-        self.warn_once(format!("this node is at {own}, but the cluster has recorded {recorded}: announcing the new address"));
+        self.warn_once(format!(
+            "this node is at {own}, but the cluster has recorded {recorded}: announcing the new address"
+        ));
         let request = proto::MovedRequest { address: own.to_string() };
         let mut others = self.members();
         others.retain(|(id, _)| *id != self.node);
@@ -60,7 +62,10 @@ impl Cluster {
                     return;
                 }
                 Ok(Err(status)) if status.code() == tonic::Code::FailedPrecondition => {
-                    self.warn_once(format!("this node keeps its old peer address in the cluster: {}", status.message()));
+                    self.warn_once(format!(
+                        "this node keeps its old peer address in the cluster: {}",
+                        status.message()
+                    ));
                 }
                 _ => {}
             }

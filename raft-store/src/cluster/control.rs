@@ -9,11 +9,11 @@ use std::time::Duration;
 use openraft::ServerState;
 use raft_store_core::agreement::AgreementStatus;
 use raft_store_core::cluster::{
-    QueryHandler, ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken as Shown, MemberStatus, JoinOptions, RejectedPeer,
-    TrustStatus, UpgradePlan,
+    ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken as Shown, JoinOptions, MemberStatus, QueryHandler,
+    RejectedPeer, TrustStatus, UpgradePlan,
 };
 use raft_store_core::store::BoxFuture;
-use raft_store_core::{ClusterLevel, NodeId, Read as _, StoreRequest, Revision, StoreError, TxDecision, View};
+use raft_store_core::{ClusterLevel, NodeId, Read as _, Revision, StoreError, StoreRequest, TxDecision, View};
 
 use super::Cluster;
 use super::nodes::{NodeRecord, NodeState, list_nodes};
@@ -40,7 +40,12 @@ impl Cluster {
         Ok(())
     }
 
-    async fn issue_join_token(&self, cx: &StoreRequest, lifetime: Duration, join_options: JoinOptions) -> Result<Shown, ClusterError> {
+    async fn issue_join_token(
+        &self,
+        cx: &StoreRequest,
+        lifetime: Duration,
+        join_options: JoinOptions,
+    ) -> Result<Shown, ClusterError> {
         self.wait_for_ca_rotation(cx.timeout).await?;
         let addresses: Vec<PeerAddress> =
             self.members().into_iter().filter_map(|(_, peer)| peer.address.parse().ok()).collect();
@@ -55,7 +60,8 @@ impl Cluster {
             if join_options != JoinOptions::default() && tx.level() < ClusterLevel::READ_REPLICAS {
                 return Ok(TxDecision::NoWrite(Err(LEVEL_TOO_LOW_MESSAGE.to_owned())));
             }
-            let created = join_tokens::create(tx, &token, lifetime, None, join_options)?.map_err(|error| error.to_string());
+            let created =
+                join_tokens::create(tx, &token, lifetime, None, join_options)?.map_err(|error| error.to_string());
             Ok(if created.is_ok() { TxDecision::Commit(created) } else { TxDecision::NoWrite(created) })
         });
         let expires = created.await?.value.map_err(ClusterError::Unsafe)?;
@@ -127,7 +133,11 @@ impl ClusterControl for Cluster {
                 last_ack_ms: ack.map(|ack| u64::try_from(ack.as_millis()).unwrap_or(u64::MAX)),
                 missed_calls: self.reachability.silent_seconds(*id),
                 disk: if own { Some(disk_usage.space) } else { peer_info.as_ref().map(|peer_info| peer_info.disk) },
-                supports: if own { Some(ClusterLevel::SUPPORTED.0) } else { peer_info.as_ref().map(|peer_info| peer_info.supports.0) },
+                supports: if own {
+                    Some(ClusterLevel::SUPPORTED.0)
+                } else {
+                    peer_info.as_ref().map(|peer_info| peer_info.supports.0)
+                },
                 version: if own { Some(self.version.clone()) } else { peer_info.map(|peer_info| peer_info.version) },
                 lost_data: self.gate.is_behind(*id),
             }
@@ -155,7 +165,11 @@ impl ClusterControl for Cluster {
             sealed: self.sealer.is_sealed(),
             custody_confirmed: self.is_custody_confirmed(),
             trust: TrustStatus {
-                certificate_expires: self.credentials.as_ref().map(|own| own.tls.certificate_expiry()).unwrap_or_default(),
+                certificate_expires: self
+                    .credentials
+                    .as_ref()
+                    .map(|own| own.tls.certificate_expiry())
+                    .unwrap_or_default(),
                 incarnation: metrics.last_log_index.unwrap_or_default() >> crate::recovery::INCARNATION_BITS,
                 rotations: self.rotations(),
             },
@@ -181,7 +195,12 @@ impl ClusterControl for Cluster {
         Box::pin(self.promote_to_voter(cx, node))
     }
 
-    fn demote<'a>(&'a self, cx: &'a StoreRequest, node: NodeId, force: bool) -> BoxFuture<'a, Result<(), ClusterError>> {
+    fn demote<'a>(
+        &'a self,
+        cx: &'a StoreRequest,
+        node: NodeId,
+        force: bool,
+    ) -> BoxFuture<'a, Result<(), ClusterError>> {
         Box::pin(self.demote_to_read_replica(cx, node, force))
     }
 
@@ -245,7 +264,11 @@ impl ClusterControl for Cluster {
         Box::pin(self.finalise_upgrade(cx))
     }
 
-    fn transfer_leadership<'a>(&'a self, _: &'a StoreRequest, to: Option<NodeId>) -> BoxFuture<'a, Result<NodeId, ClusterError>> {
+    fn transfer_leadership<'a>(
+        &'a self,
+        _: &'a StoreRequest,
+        to: Option<NodeId>,
+    ) -> BoxFuture<'a, Result<NodeId, ClusterError>> {
         Box::pin(self.transfer_via_leader(to))
     }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use openraft::async_runtime::WatchReceiver;
 use parking_lot::Mutex;
 use raft_store_core::cluster::DiskSpace;
-use raft_store_core::health::{ClusterHealth, MemberReport, MemberConfig, SILENCE_TIMEOUT, evaluate_cluster};
+use raft_store_core::health::{ClusterHealth, MemberConfig, MemberReport, SILENCE_TIMEOUT, evaluate_cluster};
 
 use super::Cluster;
 use super::control::pending_voters;
@@ -118,7 +118,9 @@ impl Cluster {
         if reports.is_empty() {
             self.reports.record(now, from, MemberReport { has_quorum: true, disk, ..MemberReport::default() });
         }
-        for (node, report) in reports.into_iter().take(MAX_REPORTS).map(from_message).filter(|(node, _)| *node != self.node) {
+        for (node, report) in
+            reports.into_iter().take(MAX_REPORTS).map(from_message).filter(|(node, _)| *node != self.node)
+        {
             self.reports.record(now, node, report);
         }
     }

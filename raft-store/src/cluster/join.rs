@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use hyper_util::rt::TokioIo;
 use raft_store_core::cluster::JoinOptions;
-use raft_store_core::{ClusterLevel, Read as _, StoreRequest, StoreError, Timestamp, TxDecision};
+use raft_store_core::{ClusterLevel, Read as _, StoreError, StoreRequest, Timestamp, TxDecision};
 use rustls_pki_types::ServerName;
 use tokio::sync::Semaphore;
 use tokio_rustls::TlsConnector;
@@ -60,8 +60,10 @@ impl Cluster {
         let credential = JOIN_THROTTLE.hash_credential(request.token_id.as_bytes(), &request.secret);
         JOIN_THROTTLE.admit(source, JOIN_THROTTLE.hash_principal(b""), credential).map_err(|throttled| {
             self.rejected_peers.record(RejectedPeerCounter::JOIN, from);
-            let text =
-                format!("too many failed join attempts from {source}; wait {} s", throttled.retry_after.as_secs().max(1));
+            let text = format!(
+                "too many failed join attempts from {source}; wait {} s",
+                throttled.retry_after.as_secs().max(1)
+            );
             Status::resource_exhausted(text)
         })?;
         let response = self.admit_node(request, from).await;
@@ -71,8 +73,13 @@ impl Cluster {
         response
     }
 
-    async fn admit_node(&self, request: proto::JoinRequest, from: Option<IpAddr>) -> Result<proto::JoinResponse, Status> {
-        let invalid_token = || Status::permission_denied("the join token is unknown, expired, used, or issued for another node");
+    async fn admit_node(
+        &self,
+        request: proto::JoinRequest,
+        from: Option<IpAddr>,
+    ) -> Result<proto::JoinResponse, Status> {
+        let invalid_token =
+            || Status::permission_denied("the join token is unknown, expired, used, or issued for another node");
         let id: TokenId = request.token_id.parse().map_err(|_| invalid_token())?;
         let secret = TokenSecret::from_bytes(&request.secret).ok_or_else(invalid_token)?;
         let address: PeerAddress =
@@ -84,7 +91,10 @@ impl Cluster {
                 request.supported_level
             )));
         }
-        let key = self.sealer.cluster_key().ok_or_else(|| Status::unavailable("this member is sealed; try another member"))?;
+        let key = self
+            .sealer
+            .cluster_key()
+            .ok_or_else(|| Status::unavailable("this member is sealed; try another member"))?;
         let mut serial = [0; 16];
         self.env.fill_random(&mut serial);
         let wall = Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default());
@@ -116,7 +126,8 @@ impl Cluster {
                     return Ok(TxDecision::NoWrite(Err("the certificate request is not usable".to_owned())));
                 };
                 events::record(tx, events::NODE_JOINED, node.to_string(), format_join_detail(&address, join_options));
-                let trusted_cas: Vec<u8> = rotation::trusted_cas(tx)?.iter().flat_map(|der| der.iter().copied()).collect();
+                let trusted_cas: Vec<u8> =
+                    rotation::trusted_cas(tx)?.iter().flat_map(|der| der.iter().copied()).collect();
                 Ok(TxDecision::Commit(Ok((node, certificate, trusted_cas))))
             })
             .await

@@ -1,18 +1,18 @@
 //! Cluster management: membership, admission of new nodes, and leadership.
 
-mod join;
-mod query;
+mod address_change;
 mod catch_up;
 mod control;
 mod disk_probe;
 mod files;
 mod handover;
 mod health;
+mod join;
 mod join_error;
-mod address_change;
 mod nodes;
 mod peer_status;
 mod peers;
+mod query;
 mod reachability;
 mod remove;
 mod roles;
@@ -20,15 +20,17 @@ mod rotate;
 mod transfer;
 mod upgrade;
 
-pub(crate) use join::request_join;
 pub(crate) use catch_up::{CatchUpTracker, LogRetention, MAX_RETAINED_BYTES};
 pub(crate) use files::NodeFiles;
 pub(crate) use handover::SYNC_STALL_THRESHOLD;
 pub(crate) use health::HealthReports;
+pub(crate) use join::request_join;
 pub(crate) use join_error::JoinClusterError;
 #[cfg(feature = "simulation")]
 pub(crate) use nodes::register_node;
-pub(crate) use nodes::{NodeState, Nodes, list_nodes, insert_first_node, remove_all_except, removed_node_ids, mark_active};
+pub(crate) use nodes::{
+    NodeState, Nodes, insert_first_node, list_nodes, mark_active, remove_all_except, removed_node_ids,
+};
 pub(crate) use peer_status::PeerDirectory;
 pub(crate) use reachability::Reachability;
 
@@ -37,15 +39,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use raft_store_core::cluster::{QueryHandler, ClusterError};
+use raft_store_core::cluster::{ClusterError, QueryHandler};
 use raft_store_core::{Mutant, Store, Timestamp};
 
 use crate::agreement::Quarantine;
 use crate::disk::{DiskMonitor, LogStore, SyncThread};
 use crate::env::SharedEnv;
-use crate::machine::{StateObserver, Raft, SharedState};
-use crate::net::{PeerChannels, PeerGate, ChannelPurpose, RejectedPeerCounter};
-use crate::origin::{FreshnessTracker, LeaderReads, ClockOffsets, Proposer};
+use crate::machine::{Raft, SharedState, StateObserver};
+use crate::net::{ChannelPurpose, PeerChannels, PeerGate, RejectedPeerCounter};
+use crate::origin::{ClockOffsets, FreshnessTracker, LeaderReads, Proposer};
 use crate::proto;
 use crate::renewal::PeerCredentials;
 use crate::tasks::TrackedTasks;
@@ -139,7 +141,8 @@ impl Cluster {
     pub(crate) fn corrected_wall_time(&self) -> Timestamp {
         let skew = self.offsets.skew_ms(self.node, &self.voters()).unwrap_or_default();
         let wall = self.env.wall_ms();
-        let time = if skew.abs() > raft_store_core::health::MAX_CLOCK_OFFSET_MS { wall.saturating_sub(skew) } else { wall };
+        let time =
+            if skew.abs() > raft_store_core::health::MAX_CLOCK_OFFSET_MS { wall.saturating_sub(skew) } else { wall };
         Timestamp(u64::try_from(time).unwrap_or_default())
     }
 
@@ -180,7 +183,9 @@ pub(crate) fn status_to_error(status: &tonic::Status) -> ClusterError {
     match status.code() {
         tonic::Code::FailedPrecondition => ClusterError::Unsafe(status.message().to_owned()),
         tonic::Code::Aborted => ClusterError::Busy,
-        _ => ClusterError::Store(raft_store_core::StoreError::Unavailable { retry_after: std::time::Duration::from_secs(1) }),
+        _ => ClusterError::Store(raft_store_core::StoreError::Unavailable {
+            retry_after: std::time::Duration::from_secs(1),
+        }),
     }
 }
 
@@ -188,9 +193,13 @@ pub(crate) fn status_to_error(status: &tonic::Status) -> ClusterError {
 pub(crate) fn error_to_status(error: &ClusterError) -> tonic::Status {
     match error {
         ClusterError::Busy => tonic::Status::aborted(error.to_string()),
-        ClusterError::Unsafe(reason) | ClusterError::ReducesFaultTolerance(reason) => tonic::Status::failed_precondition(reason.clone()),
+        ClusterError::Unsafe(reason) | ClusterError::ReducesFaultTolerance(reason) => {
+            tonic::Status::failed_precondition(reason.clone())
+        }
         ClusterError::MemberNotFound(_) => tonic::Status::not_found(error.to_string()),
-        ClusterError::Store(raft_store_core::StoreError::OutcomeUnknown { .. }) => tonic::Status::unknown(error.to_string()),
+        ClusterError::Store(raft_store_core::StoreError::OutcomeUnknown { .. }) => {
+            tonic::Status::unknown(error.to_string())
+        }
         ClusterError::Store(_) => tonic::Status::unavailable(error.to_string()),
     }
 }

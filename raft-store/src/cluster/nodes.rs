@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use prost::Message;
 use raft_store_core::cluster::JoinOptions;
-use raft_store_core::{AbortError, NodeId, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath, Tx, View};
+use raft_store_core::{
+    AbortError, NodeId, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId, Tx, View,
+};
 
 use crate::trust::events;
 

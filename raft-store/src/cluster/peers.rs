@@ -76,7 +76,10 @@ impl Cluster {
                     Ok(Ok(response)) => response,
                     Ok(Err(status)) if crate::net::is_removed_status(&status) => {
                         if !self.freshness.is_removed() {
-                            tracing::error!(told_by = id, "this node was removed from the cluster and no longer serves requests");
+                            tracing::error!(
+                                told_by = id,
+                                "this node was removed from the cluster and no longer serves requests"
+                            );
                         }
                         self.freshness.mark_removed();
                         return;
@@ -91,7 +94,8 @@ impl Cluster {
                 let response = response.into_inner();
                 let now = self.env.boot_time();
                 self.offsets.record(id, response.wall_ms, now.saturating_sub(sent));
-                let info = PeerHello::new(now, response.disk, response.supported_level, &response.version, &response.address);
+                let info =
+                    PeerHello::new(now, response.disk, response.supported_level, &response.version, &response.address);
                 self.receive_reports(id, info.disk, response.reports);
                 self.peers.record(id, info);
             }

@@ -30,7 +30,8 @@ impl Cluster {
             let request = proto::AskRequest { question: query.to_owned() };
             async move {
                 // A member that is down or runs an older version gives no response.
-                let response = tokio::time::timeout(QUERY_TIMEOUT, client.ask(request)).await.ok()?.ok()?.into_inner().answer;
+                let response =
+                    tokio::time::timeout(QUERY_TIMEOUT, client.ask(request)).await.ok()?.ok()?.into_inner().answer;
                 (!response.is_empty() && response.len() <= MAX_RESPONSE_BYTES).then_some((NodeId(id), response))
             }
         });

@@ -113,7 +113,9 @@ impl Cluster {
         let empty_vote = Vote::new(0, self.node);
         let request = proto::VoteRequest { vote: Some(vote_to_proto(&empty_vote)), ..proto::VoteRequest::default() };
         let mut client = self.client(member, &peer.address);
-        let Ok(Ok(response)) = tokio::time::timeout(LEADER_QUERY_TIMEOUT, client.pre_vote(request)).await else { return };
+        let Ok(Ok(response)) = tokio::time::timeout(LEADER_QUERY_TIMEOUT, client.pre_vote(request)).await else {
+            return;
+        };
         let Ok(vote) = vote_from_proto(response.into_inner().vote) else { return };
         // A committed vote identifies an elected leader, no matter which node reports it.
         if vote.committed && vote.leader_id.node_id != self.node && vote > self.raft.metrics().borrow_watched().vote {

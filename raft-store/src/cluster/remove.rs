@@ -7,12 +7,12 @@ use std::time::Duration;
 
 use openraft::ChangeMembers;
 use raft_store_core::cluster::ClusterError;
-use raft_store_core::{AttemptId, NodeId, StoreRequest, StoreError, TxDecision};
+use raft_store_core::{AttemptId, NodeId, StoreError, StoreRequest, TxDecision};
 use tonic::Status;
 
 use super::disk_probe::describe_failure;
 use super::nodes::{self, NodeState};
-use super::rotate::{RecoveryBundleText, CA_ROTATION_IN_PROGRESS};
+use super::rotate::{CA_ROTATION_IN_PROGRESS, RecoveryBundleText};
 use super::{Cluster, error_to_status};
 use crate::proto;
 use crate::trust::events;
@@ -59,7 +59,8 @@ impl Cluster {
         let voters = self.voters();
         let now = voters.iter().filter(|voter| responds(**voter)).count();
         if now <= voters.len() / 2 {
-            let reason = format!("of {} voters only {now} respond: there is no quorum to commit the change", voters.len());
+            let reason =
+                format!("of {} voters only {now} respond: there is no quorum to commit the change", voters.len());
             return Err(ClusterError::Unsafe(reason));
         }
         let remaining: Vec<u64> = voters.into_iter().filter(|voter| *voter != node).collect();
@@ -68,7 +69,8 @@ impl Cluster {
         }
         let alive = remaining.iter().filter(|voter| responds(**voter)).count();
         if alive <= remaining.len() / 2 {
-            let reason = format!("of the {} remaining voters only {alive} respond: there would be no quorum", remaining.len());
+            let reason =
+                format!("of the {} remaining voters only {alive} respond: there would be no quorum", remaining.len());
             return Err(ClusterError::Unsafe(reason));
         }
         Ok(())
@@ -157,7 +159,8 @@ impl Cluster {
         change: ChangeMembers<u64, crate::types::PeerNode>,
         retain: bool,
     ) -> Result<(), ClusterError> {
-        let changed = tokio::time::timeout(MEMBERSHIP_CHANGE_TIMEOUT, self.raft.change_membership(change, retain)).await;
+        let changed =
+            tokio::time::timeout(MEMBERSHIP_CHANGE_TIMEOUT, self.raft.change_membership(change, retain)).await;
         match changed {
             Ok(Ok(_)) => Ok(()),
             Ok(Err(error)) => {
@@ -170,7 +173,11 @@ impl Cluster {
 
     /// Removes a member, whichever node is the leader. If the member itself is the leader, leadership is transferred
     /// first.
-    pub(super) async fn remove_member(&self, node: NodeId, rotate: bool) -> Result<Option<RecoveryBundleText>, ClusterError> {
+    pub(super) async fn remove_member(
+        &self,
+        node: NodeId,
+        rotate: bool,
+    ) -> Result<Option<RecoveryBundleText>, ClusterError> {
         if !self.is_member(node.0) {
             return Err(ClusterError::MemberNotFound(node));
         }

@@ -7,7 +7,7 @@ use raft_store_core::{ClusterLevel, NodeId, Read as _, StoreRequest, TxDecision}
 
 use super::Cluster;
 use super::nodes::{self, NodeRecord, NodeState};
-use super::remove::{POLL_INTERVAL, MEMBERSHIP_CHANGE_TIMEOUT};
+use super::remove::{MEMBERSHIP_CHANGE_TIMEOUT, POLL_INTERVAL};
 use crate::trust::events;
 
 /// The error for a write that members running an earlier version would not understand.
@@ -48,7 +48,12 @@ impl Cluster {
     }
 
     /// Demotes a voter to a read replica, and waits until it no longer votes.
-    pub(super) async fn demote_to_read_replica(&self, cx: &StoreRequest, node: NodeId, force: bool) -> Result<(), ClusterError> {
+    pub(super) async fn demote_to_read_replica(
+        &self,
+        cx: &StoreRequest,
+        node: NodeId,
+        force: bool,
+    ) -> Result<(), ClusterError> {
         if !self.is_member(node.0) {
             return Err(ClusterError::MemberNotFound(node));
         }
@@ -82,7 +87,8 @@ impl Cluster {
                 return Ok(TxDecision::NoWrite(Err(ClusterError::Unsafe("it is the last voter".to_owned()))));
             }
             if tolerated_failures(remaining) < tolerated_failures(voters) && !force {
-                let (now, then) = (format_failures(tolerated_failures(voters)), format_failures(tolerated_failures(remaining)));
+                let (now, then) =
+                    (format_failures(tolerated_failures(voters)), format_failures(tolerated_failures(remaining)));
                 let reason = format!("{voters} voters tolerate {now}; the remaining {remaining} would tolerate {then}");
                 return Ok(TxDecision::NoWrite(Err(ClusterError::ReducesFaultTolerance(reason))));
             }

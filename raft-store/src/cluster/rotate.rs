@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use raft_store_core::cluster::{ClusterError, RotationStatus};
-use raft_store_core::{AbortError, Freshness, NodeId, StoreRequest, StoreError, Timestamp, TxDecision, View};
+use raft_store_core::{AbortError, Freshness, NodeId, StoreError, StoreRequest, Timestamp, TxDecision, View};
 use rustls_pki_types::CertificateDer;
 use tokio::time::Instant;
 use tonic::Status;
@@ -43,7 +43,10 @@ struct RotationState {
 
 impl RotationState {
     fn load(view: &View<'_>, node: u64, sealing: Option<u32>) -> Result<Self, AbortError> {
-        let (key, ca) = (rotation::find_in_progress(view, RotationTarget::ClusterKey)?, rotation::find_in_progress(view, RotationTarget::Ca)?);
+        let (key, ca) = (
+            rotation::find_in_progress(view, RotationTarget::ClusterKey)?,
+            rotation::find_in_progress(view, RotationTarget::Ca)?,
+        );
         let nodes = nodes::current_node_ids(view)?;
         let current = match (&ca, &key) {
             (Some(row), _) => Some((RotationTarget::Ca, row)),
@@ -102,15 +105,17 @@ impl Cluster {
     /// still shows old rotations.
     pub(crate) async fn sync_trust(&self, credentials: &PeerCredentials) {
         let Some(local) = self.local_rotation_state().filter(|state| !state.trusted.is_empty()) else { return };
-        let idle =
-            !local.is_rotating() && !local.needs_reseal && credentials.tls.trusts_exactly(&local.trusted) && !self.files.has_next_key();
+        let idle = !local.is_rotating()
+            && !local.needs_reseal
+            && credentials.tls.trusts_exactly(&local.trusted)
+            && !self.files.has_next_key();
         if idle {
             return;
         }
         let request = Self::trust_request();
-        let read = self
-            .internal_store
-            .view(&request, Freshness::Linearizable, |view| RotationState::load(view, self.node, self.sealer.sealing_key_id()));
+        let read = self.internal_store.view(&request, Freshness::Linearizable, |view| {
+            RotationState::load(view, self.node, self.sealer.sealing_key_id())
+        });
         let Ok(state) = read.await.map(|done| done.value) else { return };
         if state.trusted.is_empty() {
             return;
@@ -153,7 +158,9 @@ impl Cluster {
         let current_key = self.sealer.cluster_key();
         let Some(row) = &state.key else {
             let generated = *self.new_key.lock();
-            let is_rotation_starting = |current_key: &ClusterKey| generated.is_some_and(|(id, at)| id != current_key.id() && at.elapsed() < NEW_KEY_GRACE);
+            let is_rotation_starting = |current_key: &ClusterKey| {
+                generated.is_some_and(|(id, at)| id != current_key.id() && at.elapsed() < NEW_KEY_GRACE)
+            };
             if let Some(current_key) = current_key.filter(|current_key| !is_rotation_starting(current_key)) {
                 return tokio::task::block_in_place(|| self.files.finalise_keys(&current_key));
             }
@@ -200,7 +207,10 @@ impl Cluster {
     }
 
     /// Returns the new cluster key to a member, if this node has it and the CA is not being rotated.
-    pub(crate) fn handle_key_request(&self, request: &proto::ClusterKeyRequest) -> Result<proto::ClusterKeyResponse, Status> {
+    pub(crate) fn handle_key_request(
+        &self,
+        request: &proto::ClusterKeyRequest,
+    ) -> Result<proto::ClusterKeyResponse, Status> {
         let state = self.local_rotation_state().ok_or_else(|| Status::unavailable("the state cannot be read"))?;
         let rotating = state.key.is_some_and(|row| row.cluster_key == request.id) && state.ca.is_none();
         if !rotating {
@@ -279,14 +289,19 @@ impl Cluster {
     }
 
     /// Generates new key material. The new cluster key is stored in this node's key file when this returns.
-    pub(super) async fn generate_rotation_material(&self, cx: &StoreRequest, with_key: bool) -> Result<RotationMaterial, ClusterError> {
+    pub(super) async fn generate_rotation_material(
+        &self,
+        cx: &StoreRequest,
+        with_key: bool,
+    ) -> Result<RotationMaterial, ClusterError> {
         let fill = |buffer: &mut [u8]| self.env.fill_random(buffer);
         let current_key = self.sealer.cluster_key().ok_or(StoreError::Sealed)?;
         let now = Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default());
         let ca = ClusterCa::generate(self.id, now, self.env.random_id()).map_err(rotation_error)?;
         let key = if with_key { ClusterKey::generate(&fill) } else { (*current_key).clone() };
         let read = self.store.view(cx, Freshness::Linearizable, |view| {
-            let wrappings = if with_key { keyring::rewrap_all(view, &current_key, &key, &fill)? } else { Ok(Vec::new()) };
+            let wrappings =
+                if with_key { keyring::rewrap_all(view, &current_key, &key, &fill)? } else { Ok(Vec::new()) };
             Ok((earlier_keys::list(view)?, wrappings, rotation::find_in_progress(view, RotationTarget::ClusterKey)?))
         });
         let (mut previous_keys, wrappings, running) = read.await?.value;
@@ -311,12 +326,17 @@ impl Cluster {
     /// Returns the new key of a rotation, from this node's files or from another member.
     async fn find_rotation_key(&self, row: &RotationRow) -> Option<ClusterKey> {
         let is_new_key = |key: &ClusterKey| key.id().0 == row.cluster_key.as_slice();
-        let stored = tokio::task::block_in_place(|| self.files.load_keys()).unwrap_or_default().into_iter().find(is_new_key);
+        let stored =
+            tokio::task::block_in_place(|| self.files.load_keys()).unwrap_or_default().into_iter().find(is_new_key);
         if stored.is_some() { stored } else { self.fetch_key(row).await.filter(is_new_key) }
     }
 
     /// Starts a rotation of the cluster key, as part of a larger transaction.
-    fn begin_key_rotation(&self, tx: &mut raft_store_core::Tx<'_>, material: &RotationMaterial) -> Result<(), AbortError> {
+    fn begin_key_rotation(
+        &self,
+        tx: &mut raft_store_core::Tx<'_>,
+        material: &RotationMaterial,
+    ) -> Result<(), AbortError> {
         if let Some(key) = &material.abandoned_key {
             earlier_keys::archive(tx, key)?;
         }
@@ -337,9 +357,11 @@ impl Cluster {
     }
 
     pub(super) fn build_recovery_bundle(&self, material: RotationMaterial) -> Result<RecoveryBundleText, ClusterError> {
-        let RotationMaterial { key: cluster_key, previous_keys, ca: ca, .. } = material;
+        let RotationMaterial { key: cluster_key, previous_keys, ca, .. } = material;
         let created = self.shared.clock.now();
-        RecoveryBundle { cluster: self.id, created, cluster_key, earlier_keys: previous_keys, ca }.to_text().map_err(rotation_error)
+        RecoveryBundle { cluster: self.id, created, cluster_key, earlier_keys: previous_keys, ca }
+            .to_text()
+            .map_err(rotation_error)
     }
 
     /// Starts a rotation of the cluster key.

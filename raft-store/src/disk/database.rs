@@ -8,7 +8,7 @@ use std::{fs, io};
 use arc_swap::{ArcSwap, ArcSwapOption};
 use raft_store_core::changed_keys::ChangedKeys;
 
-use super::engine::{EngineBatch, Engine, FamilySlot, SharedVolume};
+use super::engine::{Engine, EngineBatch, FamilySlot, SharedVolume};
 use super::local_volume::LocalVolume;
 use super::record_cache::{RECORD_CACHE_BYTES, RecordCache, RecordCacheStats};
 use super::rocks::RocksEngine;
@@ -170,7 +170,11 @@ impl Database {
     ///
     /// # Errors
     /// See [`OpenError`].
-    pub(crate) fn from_engine(engine: Box<dyn Engine>, volume: SharedVolume, data_dir: &Path) -> Result<Self, OpenError> {
+    pub(crate) fn from_engine(
+        engine: Box<dyn Engine>,
+        volume: SharedVolume,
+        data_dir: &Path,
+    ) -> Result<Self, OpenError> {
         let this = Self {
             engine,
             volume,
@@ -183,7 +187,9 @@ impl Database {
         match read("format")?.as_deref() {
             None => this.set_meta("format", &[CURRENT_FORMAT])?,
             Some([found]) if SUPPORTED_FORMATS.contains(found) => {}
-            Some(found) => return Err(OpenError::UnsupportedFormat { found: found.first().copied().unwrap_or_default() }),
+            Some(found) => {
+                return Err(OpenError::UnsupportedFormat { found: found.first().copied().unwrap_or_default() });
+            }
         }
         if let Some(bytes) = read("generation")? {
             let number = bytes.try_into().map(u64::from_be_bytes).map_err(|_| io::Error::other("generation"))?;

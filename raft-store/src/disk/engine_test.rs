@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use proptest::prelude::*;
 
 use super::database::{Database, Generation};
-use super::engine::{Engine as _, FamilySlot, EngineReader};
+use super::engine::{Engine as _, EngineReader, FamilySlot};
 use super::fake::FakeDisk;
 
 const FAMILIES: [&str; 2] = ["log", "data.1"];

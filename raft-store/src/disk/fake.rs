@@ -10,7 +10,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use parking_lot::Mutex;
 
-use super::engine::{EngineBatch, Engine, EngineSnapshot, FamilySlot, PairIter, RawPair, EngineReader};
+use super::engine::{Engine, EngineBatch, EngineReader, EngineSnapshot, FamilySlot, PairIter, RawPair};
 
 mod volume;
 

@@ -3,12 +3,12 @@
 use std::io;
 use std::sync::Arc;
 
-use raft_store_core::apply::{POSITION_KEY, ApplyPosition};
+use raft_store_core::apply::{ApplyPosition, POSITION_KEY};
 use raft_store_core::changed_keys::ChangedKeys;
 use raft_store_core::kv::{Batch, Kv, KvPair, WriteOp};
 use raft_store_core::{Keyspace, KvError, ReadKv, Revision, TableId};
 
-use super::database::{Database, Generation, CachedPosition};
+use super::database::{CachedPosition, Database, Generation};
 use super::engine::{EngineSnapshot, FamilySlot, PairIter, RawPair};
 use super::record_cache::{RecordCache, RecordCacheStats};
 use crate::fault::FatalErrorSink;
@@ -103,8 +103,8 @@ impl<'a> StateView<'a> {
     pub(crate) fn open_generation(database: &'a Database, generation: &Generation) -> io::Result<Self> {
         let sequence = database.engine.sequence_number();
         let snapshot = database.engine.open_snapshot(generation.families())?;
-        let cached =
-            SnapshotCache::load(&*snapshot, database, generation, sequence).inspect_err(|error| database.fatal_errors.report_storage_error(error))?;
+        let cached = SnapshotCache::load(&*snapshot, database, generation, sequence)
+            .inspect_err(|error| database.fatal_errors.report_storage_error(error))?;
         Ok(Self { snapshot, fatal_errors: Some(&database.fatal_errors), cache: cached })
     }
 

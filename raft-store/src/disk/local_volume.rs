@@ -5,7 +5,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::engine::{EngineSnapshot, EngineReader, SortedRunWriter, Volume};
+use super::engine::{EngineReader, EngineSnapshot, SortedRunWriter, Volume};
 use super::io_error;
 use super::rocks::{self, Db};
 use super::sorted_run::SstRunWriter;

@@ -16,11 +16,13 @@ use tokio::sync::oneshot;
 
 use super::database::{DATABASE_DIR, Database, LOG_FAMILY};
 use super::engine::FamilySlot;
-use super::io_error;
 use super::entry_cache::EntryCache;
-use super::sentinel::{StoredRaftState, Sentinel};
+use super::io_error;
+use super::sentinel::{Sentinel, StoredRaftState};
 use super::sync::{SyncThread, SyncWaiter};
-use crate::convert::{log_id_from_proto, log_id_to_proto, malformed, entry_from_proto, entry_to_proto, vote_from_proto, vote_to_proto};
+use crate::convert::{
+    entry_from_proto, entry_to_proto, log_id_from_proto, log_id_to_proto, malformed, vote_from_proto, vote_to_proto,
+};
 use crate::proto;
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 

@@ -12,7 +12,7 @@ use raft_store_core::memory::PlainSealer;
 use raft_store_core::{Revision, TableId, layout, wire};
 use tempfile::TempDir;
 
-use super::{Database, LOG_FAMILY, LogStore, FamilySlot, SyncThread};
+use super::{Database, FamilySlot, LOG_FAMILY, LogStore, SyncThread};
 use crate::convert::entry_to_proto;
 use crate::env::SharedEnv;
 use crate::machine::{StateMachine, digest};

@@ -1,26 +1,26 @@
 //! Storage: one RocksDB database with one write-ahead log for vote, Raft log and state, so that a crash leaves a prefix
 //! of what was written (store.md 15).
 
-mod open_failure;
 mod database;
 mod engine;
 #[cfg(test)]
 mod engine_test;
+mod entry_cache;
 #[cfg(any(test, feature = "simulation"))]
 mod fake;
-mod local_volume;
 mod kv;
+mod local_volume;
 mod lock;
 mod log;
 #[cfg(test)]
 mod log_test;
 mod monitor;
 mod new_log;
-mod entry_cache;
+mod open_failure;
 mod record_cache;
 mod rocks;
-mod sorted_run;
 mod sentinel;
+mod sorted_run;
 #[cfg(test)]
 mod suite_test;
 mod sync;
@@ -28,19 +28,19 @@ mod sync;
 mod sync_test;
 mod wal;
 
-pub(crate) use open_failure::{OpenFailure, is_disk_error, classify_open_error};
 #[cfg(test)]
 pub(crate) use database::Generation;
 pub(crate) use database::{Database, LOG_FAMILY, OpenError};
-pub(crate) use engine::{FamilySlot, EngineReader, SharedVolume, SortedRunWriter};
+pub(crate) use engine::{EngineReader, FamilySlot, SharedVolume, SortedRunWriter};
 #[cfg(any(test, feature = "simulation"))]
 pub use fake::FakeDisk;
-pub(crate) use local_volume::LocalVolume;
 pub(crate) use kv::StateView;
+pub(crate) use local_volume::LocalVolume;
 pub(crate) use lock::DataDirLock;
 pub(crate) use log::LogStore;
 pub(crate) use monitor::DiskMonitor;
 pub use monitor::Watermarks;
+pub(crate) use open_failure::{OpenFailure, classify_open_error, is_disk_error};
 pub(crate) use record_cache::RecordCacheStats;
 pub(crate) use sentinel::Sentinel;
 pub use sentinel::SentinelError;

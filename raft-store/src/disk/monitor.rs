@@ -182,7 +182,10 @@ fn log_state_change(space: DiskSpace, free: u64) {
         DiskSpace::Ample => tracing::warn!(free, "the disk has enough free space again"),
         DiskSpace::Low => tracing::error!(free, "the disk is nearly full: writes that create records are rejected"),
         DiskSpace::Exhausted => {
-            tracing::error!(free, "the disk is full: this node is not ready and does not lead; its reserve is released");
+            tracing::error!(
+                free,
+                "the disk is full: this node is not ready and does not lead; its reserve is released"
+            );
         }
     }
 }

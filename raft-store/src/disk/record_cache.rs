@@ -59,7 +59,10 @@ impl RecordCacheStats {
         let count = |name: &str, help: &str| IntCounter::new(name, help);
         Ok(Self {
             hits: count("woad_record_cache_hits_total", "Point reads served from the record cache.")?,
-            misses: count("woad_record_cache_misses_total", "Point reads that missed the record cache and were served by RocksDB.")?,
+            misses: count(
+                "woad_record_cache_misses_total",
+                "Point reads that missed the record cache and were served by RocksDB.",
+            )?,
         })
     }
 

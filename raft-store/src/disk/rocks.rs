@@ -12,7 +12,7 @@ use rocksdb::{
     MultiThreaded, Options, ReadOptions, SnapshotWithThreadMode, WriteBatch, WriteOptions,
 };
 
-use super::engine::{EngineBatch, Engine, EngineSnapshot, FamilySlot, PairIter, RawPair, EngineReader};
+use super::engine::{Engine, EngineBatch, EngineReader, EngineSnapshot, FamilySlot, PairIter, RawPair};
 use super::wal::WalTail;
 use super::{io_error, sorted_run};
 
@@ -260,7 +260,8 @@ impl Engine for RocksEngine {
     }
 
     fn scrub<'a>(&'a self, family: &str) -> io::Result<PairIter<'a>> {
-        let pairs = self.db.iterator_cf_opt(&family_handle(&self.db, family)?, scrub_read_options(), IteratorMode::Start);
+        let pairs =
+            self.db.iterator_cf_opt(&family_handle(&self.db, family)?, scrub_read_options(), IteratorMode::Start);
         Ok(Box::new(pairs.map(|pair| pair.map_err(io_error))))
     }
 
@@ -269,7 +270,11 @@ impl Engine for RocksEngine {
     }
 
     fn batch<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn EngineBatch + 'a>> {
-        Ok(Box::new(RocksBatch { db: &self.db, families: FamilyPair::resolve(&self.db, families)?, batch: WriteBatch::default() }))
+        Ok(Box::new(RocksBatch {
+            db: &self.db,
+            families: FamilyPair::resolve(&self.db, families)?,
+            batch: WriteBatch::default(),
+        }))
     }
 
     fn sequence_number(&self) -> Option<u64> {

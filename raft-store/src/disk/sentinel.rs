@@ -19,7 +19,7 @@ use parking_lot::Mutex;
 use prost::Message;
 use raft_store_core::Mutant;
 
-use super::wal::{self, WalTail, WalPosition};
+use super::wal::{self, WalPosition, WalTail};
 use crate::convert::{log_id_to_proto, optional_log_id_from_proto, vote_from_proto, vote_to_proto};
 use crate::proto;
 use crate::types::{LogId, Vote};
@@ -230,7 +230,12 @@ impl Sentinel {
         let sentinel = Self::from_file(path, file, SentinelRecord::default());
         {
             let mut locked = sentinel.file.lock();
-            let record = SentinelRecord { cluster: cluster.to_owned(), node, boot_id: wal::boot_id(), ..SentinelRecord::default() };
+            let record = SentinelRecord {
+                cluster: cluster.to_owned(),
+                node,
+                boot_id: wal::boot_id(),
+                ..SentinelRecord::default()
+            };
             locked.write(record.clone())?;
             locked.write(record)?;
             locked.file.sync_all()?;

@@ -74,7 +74,10 @@ fn one_corrupt_slot_is_tolerated_and_overwritten_next() {
         open_and_verify(&dir, &stored).unwrap();
         Sentinel::open(dir.path()).unwrap().record_vote(&vote(9, true)).unwrap();
         flip_bit(&dir, (1 - slot) * SLOT_BYTES + 30);
-        assert!(matches!(open_and_verify(&dir, &stored), Err(SentinelError::DatabaseBehind { .. })), "slot {slot} is whole again");
+        assert!(
+            matches!(open_and_verify(&dir, &stored), Err(SentinelError::DatabaseBehind { .. })),
+            "slot {slot} is whole again"
+        );
         stored.vote = Some(vote(9, true));
         open_and_verify(&dir, &stored).unwrap();
     }

@@ -89,7 +89,8 @@ mod tests {
 
         let generation = Generation::new(1);
         let family = generation.state_family();
-        let rocks = RocksEngine::open(&dir.path().join("db"), &[], |name| name.starts_with("data."), WalTail::Intact).unwrap();
+        let rocks =
+            RocksEngine::open(&dir.path().join("db"), &[], |name| name.starts_with("data."), WalTail::Intact).unwrap();
         super::super::engine::Engine::ingest(&rocks, family, &run).unwrap();
         for number in [0, 17, 25_000, 49_999] {
             assert!(rocks.get(family, &key(number)).unwrap().is_some());

@@ -54,8 +54,16 @@ impl SyncStats {
             Histogram::with_opts(HistogramOpts::new(name, help).buckets(bounds.to_vec()))
         };
         Ok(Self {
-            seconds: histogram("woad_wal_fsync_seconds", "Duration of a sync of the write-ahead log.", &SYNC_SECONDS_BUCKETS)?,
-            waiters_per_sync: histogram("woad_wal_fsync_callbacks", "Appends and votes that one sync made durable.", &WAITER_BUCKETS)?,
+            seconds: histogram(
+                "woad_wal_fsync_seconds",
+                "Duration of a sync of the write-ahead log.",
+                &SYNC_SECONDS_BUCKETS,
+            )?,
+            waiters_per_sync: histogram(
+                "woad_wal_fsync_callbacks",
+                "Appends and votes that one sync made durable.",
+                &WAITER_BUCKETS,
+            )?,
             oldest_waiter_ms: AtomicU64::new(0),
             failed: AtomicBool::new(false),
         })
@@ -175,7 +183,12 @@ impl SyncThread {
     }
 }
 
-fn run_sync_loop(database: &Database, mut queue: UnboundedReceiver<QueuedWaiter>, delay: Option<Duration>, stats: &SyncStats) {
+fn run_sync_loop(
+    database: &Database,
+    mut queue: UnboundedReceiver<QueuedWaiter>,
+    delay: Option<Duration>,
+    stats: &SyncStats,
+) {
     while let Some(first) = queue.blocking_recv() {
         let start = Instant::now();
         let waiters = drain_waiters(first, &mut queue, stats);
@@ -188,7 +201,11 @@ fn run_sync_loop(database: &Database, mut queue: UnboundedReceiver<QueuedWaiter>
 }
 
 /// Collects all waiters that the sync starting now will serve.
-fn drain_waiters(first: QueuedWaiter, queue: &mut UnboundedReceiver<QueuedWaiter>, stats: &SyncStats) -> Vec<SyncWaiter> {
+fn drain_waiters(
+    first: QueuedWaiter,
+    queue: &mut UnboundedReceiver<QueuedWaiter>,
+    stats: &SyncStats,
+) -> Vec<SyncWaiter> {
     // Requests that arrived during the last sync have been waiting since then.
     stats.oldest_waiter_ms.store(first.since, Ordering::Relaxed);
     let mut waiters = vec![first.waiter];

@@ -9,7 +9,7 @@ use futures::StreamExt;
 use openraft::EntryPayload;
 use openraft::storage::EntryResponder;
 use prost::Message;
-use raft_store_core::apply::{AppliedEntry, FatalApplyError, Overlay, ApplyVerdict, apply, decode};
+use raft_store_core::apply::{AppliedEntry, ApplyVerdict, FatalApplyError, Overlay, apply, decode};
 use raft_store_core::kv::{Kv, WriteOp};
 use raft_store_core::layout::{self, KeyKind};
 use raft_store_core::{Keyspace, Revision, wire};
@@ -71,7 +71,11 @@ pub(crate) enum EntryOutcome {
 ///
 /// # Errors
 /// When storage fails, or the entry was written by a newer version.
-pub(crate) fn apply_entry(progress: &mut ApplyProgress, overlay: &mut Overlay<'_>, entry: Entry) -> Result<EntryOutcome, FatalApplyError> {
+pub(crate) fn apply_entry(
+    progress: &mut ApplyProgress,
+    overlay: &mut Overlay<'_>,
+    entry: Entry,
+) -> Result<EntryOutcome, FatalApplyError> {
     let index = Revision(entry.log_id.index);
     let outcome = match entry.payload {
         EntryPayload::Blank => EntryOutcome::NoTransaction,
@@ -87,10 +91,7 @@ pub(crate) fn apply_entry(progress: &mut ApplyProgress, overlay: &mut Overlay<'_
                 EntryOutcome::Applied(Box::new(decoded), applied)
             } else {
                 // If the node stopped here, it would stop again on every restart.
-                tracing::error!(
-                    index = index.0,
-                    "a log entry cannot be decoded; every replica skips it"
-                );
+                tracing::error!(index = index.0, "a log entry cannot be decoded; every replica skips it");
                 EntryOutcome::Poisoned
             }
         }
@@ -110,7 +111,10 @@ pub(crate) fn write_position(progress: &ApplyProgress, overlay: &mut Overlay<'_>
 }
 
 /// Applies the entries that are ready, up to and including the first one that requests a state hash.
-fn apply_chunk(shared: &Arc<SharedState>, chunk: &mut std::vec::IntoIter<EntryResponder<TypeConfig>>) -> io::Result<()> {
+fn apply_chunk(
+    shared: &Arc<SharedState>,
+    chunk: &mut std::vec::IntoIter<EntryResponder<TypeConfig>>,
+) -> io::Result<()> {
     let start = Instant::now();
     let mut internal_tables_changed = false;
     let mut outcomes: Vec<AppliedEntry> = Vec::with_capacity(chunk.len());
@@ -186,7 +190,8 @@ fn touches_internal_tables(entry: &wire::TxEntry) -> bool {
             Some(Change::Delete(key)) => key,
             _ => return false,
         };
-        KeyKind::from_key(key) == Some(KeyKind::Row) && layout::parse_id(key).is_some_and(|table| table < FIRST_DOMAIN_TABLE)
+        KeyKind::from_key(key) == Some(KeyKind::Row)
+            && layout::parse_id(key).is_some_and(|table| table < FIRST_DOMAIN_TABLE)
     })
 }
 

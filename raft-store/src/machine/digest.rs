@@ -6,7 +6,7 @@ use aws_lc_rs::digest::{Context, SHA256};
 use raft_store_core::Revision;
 
 use super::{SharedState, load_progress};
-use crate::agreement::{Pacer, NoopPacer};
+use crate::agreement::{NoopPacer, Pacer};
 use crate::disk::{StateView, io_error};
 
 /// Number of key-value pairs read between two calls to the pacer.

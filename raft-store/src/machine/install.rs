@@ -20,14 +20,20 @@ fn install_blocking(shared: &Arc<SharedState>, meta: &SnapshotMeta, source: Snap
     let staged = stream::stage(&database.volume, &database.data_dir, source, meta)?;
     let next = database.generation.load().successor();
     database.create_generation(&next)?;
-    for (name, run) in [(next.state_family(), stream::state_run_path(&staged)), (next.outcomes_family(), stream::outcomes_run_path(&staged))] {
+    for (name, run) in [
+        (next.state_family(), stream::state_run_path(&staged)),
+        (next.outcomes_family(), stream::outcomes_run_path(&staged)),
+    ] {
         // The outcomes may be empty, whereas the state always contains at least its position.
         if name == next.state_family() || database.volume.exists(&run) {
             database.engine.ingest(name, &run)?;
         }
     }
     if load_progress(&StateView::open_generation(database, &next)?)?.log_id != meta.last_log_id {
-        return Err(io::Error::new(io::ErrorKind::InvalidData, "the snapshot's state does not match the snapshot's last log ID"));
+        return Err(io::Error::new(
+            io::ErrorKind::InvalidData,
+            "the snapshot's state does not match the snapshot's last log ID",
+        ));
     }
     // The state machine's lock blocks its readers during the switch. Open views keep their own RocksDB snapshot.
     let mut progress = shared.progress.lock();

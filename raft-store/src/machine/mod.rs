@@ -20,16 +20,18 @@ use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use parking_lot::Mutex;
 use raft_store_core::apply::ApplyPosition;
 use raft_store_core::outcomes::Outcomes;
-use raft_store_core::{Keyspace, ClusterLevel, ReadKv, Revision, Sealer, layout};
+use raft_store_core::{ClusterLevel, Keyspace, ReadKv, Revision, Sealer, layout};
 use tokio::sync::watch;
 
-pub(crate) use apply::{write_position, apply_entry};
-pub(crate) use digest::{digest, compute_digest, scrub_log};
+pub(crate) use apply::{apply_entry, write_position};
+pub(crate) use digest::{compute_digest, digest, scrub_log};
 pub(crate) use snapshot::SnapshotCatalog;
 pub(crate) use snapshot::SnapshotSource;
 pub(crate) use snapshot::{build as copy_state, read_position};
 pub(crate) use stats::ApplyStats;
-pub(crate) use stream::{MAX_CHUNK_BYTES, ChunkReader, StreamHeader, SnapshotReceiver, STATE_FAMILY, run_checksum, parse_header};
+pub(crate) use stream::{
+    ChunkReader, MAX_CHUNK_BYTES, STATE_FAMILY, SnapshotReceiver, StreamHeader, parse_header, run_checksum,
+};
 pub(crate) use waiters::OutcomeWaiters;
 
 use crate::agreement::StateHasher;
@@ -87,7 +89,9 @@ pub(crate) fn load_progress(view: &dyn ReadKv) -> io::Result<ApplyProgress> {
     let to_io_error = |error: &dyn std::error::Error| io::Error::other(error.to_string());
     let meta = |name: &str| view.get(Keyspace::State, &layout::meta_key(name)).map_err(|error| to_io_error(&error));
     let log_id = meta("log_id")?
-        .map(|bytes| log_id_from_proto(proto::LogId::decode(bytes.as_slice()).map_err(|_| malformed("applied log id"))?))
+        .map(|bytes| {
+            log_id_from_proto(proto::LogId::decode(bytes.as_slice()).map_err(|_| malformed("applied log id"))?)
+        })
         .transpose()?;
     let membership = meta("membership")?
         .map(|bytes| {

@@ -126,9 +126,10 @@ impl SnapshotCatalog {
 pub(super) fn read_family_names(checkpoint: &dyn EngineReader) -> io::Result<[String; 2]> {
     let number = match checkpoint.get("meta", b"generation")? {
         None => 1,
-        Some(bytes) => {
-            bytes.try_into().map(u64::from_be_bytes).map_err(|_| io::Error::other("the checkpoint's generation number is malformed"))?
-        }
+        Some(bytes) => bytes
+            .try_into()
+            .map(u64::from_be_bytes)
+            .map_err(|_| io::Error::other("the checkpoint's generation number is malformed"))?,
     };
     Ok([format!("data.{number}"), format!("outcomes.{number}")])
 }

@@ -11,9 +11,9 @@ use aws_lc_rs::digest::{Context, SHA256};
 use prost::Message;
 use raft_store_core::{Mutant, layout};
 
-use super::snapshot::{SnapshotSource, StagedDir, read_family_names, read_cluster_level};
+use super::snapshot::{SnapshotSource, StagedDir, read_cluster_level, read_family_names};
 use crate::convert::{log_id_to_proto, stored_membership_to_proto, vote_to_proto};
-use crate::disk::{FamilySlot, EngineReader, SharedVolume, SortedRunWriter};
+use crate::disk::{EngineReader, FamilySlot, SharedVolume, SortedRunWriter};
 use crate::proto::{self, Pair, SnapshotChunk, SnapshotHeader, SnapshotRun, SnapshotTrailer, snapshot_chunk::Part};
 use crate::types::{SnapshotMeta, Vote};
 
@@ -127,7 +127,10 @@ impl ChunkReader {
                 }
                 ReadPosition::Pairs(family, from) if family <= OUTCOMES_FAMILY => {
                     let (mut run, next) = self.read_run(family, &from)?;
-                    self.position = next.map_or_else(|| ReadPosition::Pairs(family + 1, Vec::new()), |key| ReadPosition::Pairs(family, key));
+                    self.position = next.map_or_else(
+                        || ReadPosition::Pairs(family + 1, Vec::new()),
+                        |key| ReadPosition::Pairs(family, key),
+                    );
                     if !run.pairs.is_empty() {
                         run.crc32c = run_checksum(&run);
                         self.digest.update(&run.crc32c.to_be_bytes());
@@ -224,7 +227,8 @@ impl SnapshotReceiver {
             if !open.last_key.is_empty() && pair.key <= open.last_key {
                 return Err(invalid_stream_error("keys are out of order"));
             }
-            if run.family == STATE_FAMILY && self.expected.iter().any(|(key, value)| *key == pair.key && *value == pair.value)
+            if run.family == STATE_FAMILY
+                && self.expected.iter().any(|(key, value)| *key == pair.key && *value == pair.value)
             {
                 self.found_count += 1;
             }
@@ -300,7 +304,9 @@ pub(crate) fn parse_header(header: &proto::SnapshotHeader) -> io::Result<(Vote, 
     use crate::convert::{optional_log_id_from_proto, stored_membership_from_proto, vote_from_proto};
     if !SUPPORTED_FORMATS.contains(&header.format) {
         let (found, first, last) = (header.format, SUPPORTED_FORMATS.start(), SUPPORTED_FORMATS.end());
-        return Err(invalid_stream_error(format!("the snapshot has format {found}; this version reads formats {first} to {last}")));
+        return Err(invalid_stream_error(format!(
+            "the snapshot has format {found}; this version reads formats {first} to {last}"
+        )));
     }
     let membership = header.membership.clone().ok_or_else(|| invalid_stream_error("the header has no membership"))?;
     // Without a last log ID, the state could not be checked against the header.

@@ -11,7 +11,7 @@ use raft_store_core::{TableId, layout, wire};
 use tempfile::TempDir;
 
 use super::snapshot::{self, SnapshotSource};
-use super::stream::{ChunkReader, StreamHeader, SnapshotReceiver, parse_header};
+use super::stream::{ChunkReader, SnapshotReceiver, StreamHeader, parse_header};
 use super::{StateMachine, digest};
 use crate::disk::{Database, LocalVolume, SharedVolume};
 use crate::env::SharedEnv;
@@ -44,7 +44,8 @@ impl TestReplica {
 
     fn snapshot_chunks(&self) -> (SnapshotMeta, Vec<SnapshotChunk>) {
         let snapshot = snapshot::build(&self.machine.0).unwrap();
-        let stream_header = StreamHeader { vote: Vote::new(1, 1), meta: snapshot.meta.clone(), cluster_id: "cluster".to_owned() };
+        let stream_header =
+            StreamHeader { vote: Vote::new(1, 1), meta: snapshot.meta.clone(), cluster_id: "cluster".to_owned() };
         let mut sent = Vec::new();
         let mut chunks = ChunkReader::open(&snapshot.snapshot, &stream_header).unwrap();
         while let Some(chunk) = chunks.next_chunk().unwrap() {

@@ -63,14 +63,20 @@ const INT_GAUGES: [(&str, &str); 20] = [
 
 /// The name and help text of each gauge that measures a duration in seconds.
 const DURATION_GAUGES: [(&str, &str); 5] = [
-    ("woad_raft_quorum_ack_age_seconds", "Time since a quorum last acknowledged this leader; -1 if this node is not the leader."),
+    (
+        "woad_raft_quorum_ack_age_seconds",
+        "Time since a quorum last acknowledged this leader; -1 if this node is not the leader.",
+    ),
     ("woad_freshness_seconds", "Age of this replica's last confirmed read; -1 if there has been none since startup."),
     ("woad_clock_offset_seconds", "Offset of this node's clock from the median of the voters' clocks."),
     (
         "woad_cluster_time_held_seconds",
         "How far the median of the voters' clocks is behind cluster time, which is held until it catches up.",
     ),
-    ("woad_peer_certificate_expiry_seconds", "Time until this node's peer certificate expires; negative if it has expired."),
+    (
+        "woad_peer_certificate_expiry_seconds",
+        "Time until this node's peer certificate expires; negative if it has expired.",
+    ),
 ];
 
 /// The RocksDB integer properties that are exported.
@@ -106,9 +112,16 @@ impl StoreCollector {
                 "folder",
             )?,
             state: vector("woad_raft_state", "1 for this node's current Raft state.", "state")?,
-            lag: vector("woad_replication_lag_entries", "Entries by which a member lags behind; reported only by the leader.", "peer")?,
+            lag: vector(
+                "woad_replication_lag_entries",
+                "Entries by which a member lags behind; reported only by the leader.",
+                "peer",
+            )?,
             acks: GaugeVec::new(
-                Opts::new("woad_peer_last_ack_seconds", "Time since a member last responded; reported only by the leader."),
+                Opts::new(
+                    "woad_peer_last_ack_seconds",
+                    "Time since a member last responded; reported only by the leader.",
+                ),
                 &["peer"],
             )?,
             rocksdb: vector("woad_rocksdb", "RocksDB's internal statistics.", "property")?,
@@ -228,7 +241,8 @@ impl StoreCollector {
     }
 
     fn collectors(&self) -> Vec<&dyn Collector> {
-        let mut collectors: Vec<&dyn Collector> = self.int_gauges.iter().map(|(_, gauge)| gauge as &dyn Collector).collect();
+        let mut collectors: Vec<&dyn Collector> =
+            self.int_gauges.iter().map(|(_, gauge)| gauge as &dyn Collector).collect();
         collectors.extend(self.duration_gauges.iter().map(|(_, gauge)| gauge as &dyn Collector));
         collectors.extend([&self.disk_free as &dyn Collector, &self.state, &self.lag, &self.acks, &self.rocksdb]);
         collectors

@@ -7,7 +7,8 @@ use prometheus::{Histogram, HistogramOpts, IntCounter, IntCounterVec, Opts};
 use woad_admission::ConnectionMetrics;
 
 /// Latency buckets in seconds, from a memory read to a slow disk.
-const LATENCY_BUCKETS: [f64; 13] = [0.0001, 0.000_25, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1.0, 5.0];
+const LATENCY_BUCKETS: [f64; 13] =
+    [0.0001, 0.000_25, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1.0, 5.0];
 /// Buckets for the number of guards or mutations per transaction.
 const SIZE_BUCKETS: [f64; 8] = [1.0, 2.0, 4.0, 8.0, 16.0, 64.0, 256.0, 512.0];
 
@@ -149,7 +150,8 @@ impl StoreMetrics {
     }
 
     pub(crate) fn collectors(&self) -> Vec<Box<dyn Collector>> {
-        let connection_collectors = self.member_connections.collectors().into_iter().chain(self.anonymous_connections.collectors());
+        let connection_collectors =
+            self.member_connections.collectors().into_iter().chain(self.anonymous_connections.collectors());
         let mut collectors: Vec<Box<dyn Collector>> = vec![
             Box::new(self.proposals.clone()),
             Box::new(self.commit.clone()),

@@ -19,7 +19,7 @@ use woad_admission::{ConnectionLimiter, ConnectionMetrics, ConnectionSlot};
 use super::RejectedPeerCounter;
 use super::listener::{CallerInfo, InboundStream, InboundTlsStream};
 use super::trust_checked_stream::TrustCheckedStream;
-use crate::limits::{HANDSHAKE_TIMEOUT, MEMBER_CONNECTIONS, ANONYMOUS_CONNECTIONS};
+use crate::limits::{ANONYMOUS_CONNECTIONS, HANDSHAKE_TIMEOUT, MEMBER_CONNECTIONS};
 use crate::trust::{PeerTls, verify};
 
 /// How long to wait when the system has no file descriptor left for a connection.
@@ -36,8 +36,16 @@ pub(crate) struct PeerLimiters {
 
 impl PeerLimiters {
     /// Creates the limiters, which report to the given metrics.
-    pub(crate) fn new(members: ConnectionMetrics, anonymous: ConnectionMetrics, rejected_peers: Arc<RejectedPeerCounter>) -> Self {
-        Self { members: ConnectionLimiter::new(MEMBER_CONNECTIONS, [], members), anonymous: ConnectionLimiter::new(ANONYMOUS_CONNECTIONS, [], anonymous), rejected_peers }
+    pub(crate) fn new(
+        members: ConnectionMetrics,
+        anonymous: ConnectionMetrics,
+        rejected_peers: Arc<RejectedPeerCounter>,
+    ) -> Self {
+        Self {
+            members: ConnectionLimiter::new(MEMBER_CONNECTIONS, [], members),
+            anonymous: ConnectionLimiter::new(ANONYMOUS_CONNECTIONS, [], anonymous),
+            rejected_peers,
+        }
     }
 }
 
@@ -144,14 +152,19 @@ async fn admit(
                 };
                 let slot = Arc::new(slot);
                 let watched_slot = Arc::clone(&slot);
-                SlotGuard { _slot: slot, eviction: Some(Box::pin(async move { watched_slot.wait_for_eviction().await })), evicted: false }
+                SlotGuard {
+                    _slot: slot,
+                    eviction: Some(Box::pin(async move { watched_slot.wait_for_eviction().await })),
+                    evicted: false,
+                }
             };
             drop(sender.send(Ok(InboundStream::with_slot(stream, info, guard))).await);
         }
         Ok(Err(error)) => {
             tracing::info!(%from, %error, "peer handshake failed");
             let is_other_cluster = verify::is_foreign_cluster_error(&error);
-            let kind = if is_other_cluster { RejectedPeerCounter::OTHER_CLUSTER } else { RejectedPeerCounter::HANDSHAKE };
+            let kind =
+                if is_other_cluster { RejectedPeerCounter::OTHER_CLUSTER } else { RejectedPeerCounter::HANDSHAKE };
             limiters.rejected_peers.record(kind, Some(from.ip()));
         }
         Err(_) => {

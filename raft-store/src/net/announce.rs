@@ -103,9 +103,10 @@ mod tests {
 
     #[test]
     fn announcement_round_trips() {
-        for announcement in
-            [LogAnnouncement::default(), LogAnnouncement { last: Some(last(7, 1 << 44)), vote: Some(Vote::new_committed(8, 3)) }]
-        {
+        for announcement in [
+            LogAnnouncement::default(),
+            LogAnnouncement { last: Some(last(7, 1 << 44)), vote: Some(Vote::new_committed(8, 3)) },
+        ] {
             let mut metadata = MetadataMap::new();
             announcement.write(&mut metadata);
             assert_eq!(LogAnnouncement::read(&metadata).unwrap(), announcement);

@@ -78,7 +78,9 @@ impl PeerChannels {
             }
         }
         let channel = self.open.lock().entry((node, purpose)).or_insert_with(|| self.connect(node, purpose)).clone();
-        PeerClient::new(channel).max_decoding_message_size(MAX_MESSAGE_BYTES).max_encoding_message_size(MAX_MESSAGE_BYTES)
+        PeerClient::new(channel)
+            .max_decoding_message_size(MAX_MESSAGE_BYTES)
+            .max_encoding_message_size(MAX_MESSAGE_BYTES)
     }
 
     /// Returns the runtime on which peer connections run.
@@ -88,7 +90,8 @@ impl PeerChannels {
 
     fn connect(&self, node: u64, purpose: ChannelPurpose) -> Channel {
         let _here = self.runtime.enter();
-        let (dialer, addresses, attempts) = (Arc::clone(&self.dialer), Arc::clone(&self.addresses), AtomicUsize::new(0));
+        let (dialer, addresses, attempts) =
+            (Arc::clone(&self.dialer), Arc::clone(&self.addresses), AtomicUsize::new(0));
         let ping_timeout = if purpose == ChannelPurpose::Snapshot { SNAPSHOT_PING_TIMEOUT } else { PING_TIMEOUT };
         // The host name is not used: the peer is authenticated by its certificate.
         let endpoint = Endpoint::from_static("http://peer.woad.invalid")
@@ -98,7 +101,8 @@ impl PeerChannels {
             .initial_stream_window_size(4 * 1024 * 1024)
             .initial_connection_window_size(8 * 1024 * 1024);
         endpoint.connect_with_connector_lazy(tower::service_fn(move |_: Uri| {
-            let (dialer, address) = (Arc::clone(&dialer), addresses.address_for_attempt(node, attempts.fetch_add(1, Ordering::Relaxed)));
+            let (dialer, address) =
+                (Arc::clone(&dialer), addresses.address_for_attempt(node, attempts.fetch_add(1, Ordering::Relaxed)));
             async move {
                 let dialled = tokio::time::timeout(CONNECT_TIMEOUT, dialer.dial(node, &address)).await;
                 dialled.map_err(|_| std::io::Error::from(std::io::ErrorKind::TimedOut))?.map(TokioIo::new)
@@ -108,7 +112,8 @@ impl PeerChannels {
 
     /// Returns whether a member is reachable at an address. If it is, the address is also used for later connections.
     pub(crate) async fn probe_address(&self, node: u64, address: &str) -> bool {
-        let is_reachable = matches!(tokio::time::timeout(CONNECT_TIMEOUT, self.dialer.dial(node, address)).await, Ok(Ok(_)));
+        let is_reachable =
+            matches!(tokio::time::timeout(CONNECT_TIMEOUT, self.dialer.dial(node, address)).await, Ok(Ok(_)));
         if is_reachable {
             self.addresses.hints.lock().insert(node, address.to_owned());
         }

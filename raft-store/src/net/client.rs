@@ -19,14 +19,17 @@ use tokio_util::task::AbortOnDropHandle;
 use tonic::transport::Channel;
 
 use super::announce::{LogAnnouncement, ReplicationTracker};
-use super::channels::{PeerChannels, ChannelPurpose};
+use super::call_stream::CallStream;
+use super::channels::{ChannelPurpose, PeerChannels};
 use super::commit_coalescing::coalesce_commits;
 use super::gate::PeerGate;
 use super::heartbeat_acks::HeartbeatAcks;
-use super::call_stream::CallStream;
 use super::{heartbeat, keep_alive, snapshots};
 use crate::cluster::{CatchUpTracker, LogRetention, Reachability};
-use crate::convert::{log_id_from_proto, log_id_to_proto, malformed, optional_log_id_from_proto, entry_to_proto, vote_from_proto, vote_to_proto};
+use crate::convert::{
+    entry_to_proto, log_id_from_proto, log_id_to_proto, malformed, optional_log_id_from_proto, vote_from_proto,
+    vote_to_proto,
+};
 use crate::env::SharedEnv;
 use crate::fault::FatalErrorSink;
 use crate::machine::{Snapshot, SnapshotSource};
@@ -203,15 +206,17 @@ impl RemotePeer {
         let had = self.replication.acknowledged_by(self.target);
         let announced = async move {
             let response = call.await?;
-            let announced =
-                LogAnnouncement::read(response.metadata()).map_err(|error| tonic::Status::internal(error.to_string()))?;
+            let announced = LogAnnouncement::read(response.metadata())
+                .map_err(|error| tonic::Status::internal(error.to_string()))?;
             Ok(tonic::Response::new((response.into_inner(), announced)))
         };
         let (responses, announced) = self.call(RPCTypes::AppendEntries, STREAM_OPEN_TIMEOUT, announced).await?;
         if let Some(had) = had.filter(|had| announced.has_lost(had)) {
             tracing::error!(node = self.target, ?had, has = ?announced, "a member has lost log entries that it had acknowledged; rejecting it");
             self.gate.reject_as_behind(self.target);
-            self.gate.check_target(self.target).map_err(|status| self.record_failure(RPCTypes::AppendEntries, &status))?;
+            self.gate
+                .check_target(self.target)
+                .map_err(|status| self.record_failure(RPCTypes::AppendEntries, &status))?;
         }
         Ok(responses)
     }
@@ -365,7 +370,8 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
             let peer = &self.peer;
             let requests = coalesce_commits(input, peer.target).map(|request| append_to_proto(&request));
             let mut client = peer.client.clone();
-            let responses = peer.open_stream(async move { client.append(keep_alive::build_request(requests)).await }).await?;
+            let responses =
+                peer.open_stream(async move { client.append(keep_alive::build_request(requests)).await }).await?;
             let results = keep_alive::remove(responses).map(move |response| match response {
                 Ok(response) => append_result_from_proto(response).map_err(|error| network_error(&error)),
                 Err(status) => Err(peer.record_failure(RPCTypes::AppendEntries, &status)),

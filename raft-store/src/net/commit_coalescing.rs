@@ -30,7 +30,9 @@ struct TransactionOrigin {
 /// Returns whether a member may be waiting for the commit of an entry.
 fn may_await_commit(member: u64, entry: &Entry) -> bool {
     match &entry.payload {
-        EntryPayload::Normal(proposal) => TransactionOrigin::decode(&proposal.0[..]).is_ok_and(|transaction| transaction.origin == member),
+        EntryPayload::Normal(proposal) => {
+            TransactionOrigin::decode(&proposal.0[..]).is_ok_and(|transaction| transaction.origin == member)
+        }
         EntryPayload::Blank | EntryPayload::Membership(_) => true,
     }
 }
@@ -116,7 +118,8 @@ mod tests {
     /// Returns the previous index, number of entries and commit index of each request that is sent.
     async fn coalesced_requests(requests: Vec<AppendRequest>) -> Vec<(u64, usize, u64)> {
         let output = |request: AppendRequest| {
-            let (previous, committed) = (index_or_zero(request.prev_log_id.as_ref()), index_or_zero(request.leader_commit.as_ref()));
+            let (previous, committed) =
+                (index_or_zero(request.prev_log_id.as_ref()), index_or_zero(request.leader_commit.as_ref()));
             (previous, request.entries.len(), committed)
         };
         coalesce_commits(iter(requests), MEMBER).map(output).collect().await

@@ -9,7 +9,9 @@ use openraft::errors::RaftError;
 use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult};
 use raft_store_core::Mutant;
 
-use crate::convert::{log_id_from_proto, log_id_to_proto, malformed, optional_log_id_from_proto, vote_from_proto, vote_to_proto};
+use crate::convert::{
+    log_id_from_proto, log_id_to_proto, malformed, optional_log_id_from_proto, vote_from_proto, vote_to_proto,
+};
 use crate::machine::Raft;
 use crate::proto::{self, heartbeat_response::Result as Answer};
 use crate::types::TypeConfig;

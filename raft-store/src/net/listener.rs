@@ -136,8 +136,9 @@ async fn serve<S: AsyncRead + AsyncWrite + Send + Unpin + 'static>(
     service: PeerService,
     stop: CancellationToken,
 ) -> Result<(), tonic::transport::Error> {
-    let server =
-        PeerServer::new(service).max_decoding_message_size(MAX_MESSAGE_BYTES).max_encoding_message_size(MAX_MESSAGE_BYTES);
+    let server = PeerServer::new(service)
+        .max_decoding_message_size(MAX_MESSAGE_BYTES)
+        .max_encoding_message_size(MAX_MESSAGE_BYTES);
     tonic::transport::Server::builder()
         .http2_keepalive_interval(Some(Duration::from_secs(2)))
         .http2_keepalive_timeout(Some(Duration::from_secs(2)))

@@ -3,6 +3,7 @@
 
 mod accept;
 mod announce;
+mod call_stream;
 mod channels;
 mod client;
 mod commit_coalescing;
@@ -10,11 +11,10 @@ mod gate;
 pub(crate) mod heartbeat;
 mod heartbeat_acks;
 mod keep_alive;
-mod call_stream;
 mod listener;
 mod log_gaps;
-mod response_dedup;
 mod rejected_peers;
+mod response_dedup;
 mod server;
 mod snapshots;
 mod tls;
@@ -22,11 +22,11 @@ mod trust_checked_stream;
 
 pub(crate) use accept::PeerLimiters;
 pub(crate) use announce::ReplicationTracker;
-pub(crate) use channels::{PeerChannels, ChannelPurpose};
+pub(crate) use call_stream::CallStream;
+pub(crate) use channels::{ChannelPurpose, PeerChannels};
 pub(crate) use client::NetworkFactory;
 pub(crate) use gate::{PeerGate, is_behind_status, is_removed_status};
 pub(crate) use heartbeat_acks::HeartbeatAcks;
-pub(crate) use call_stream::CallStream;
 #[cfg(feature = "simulation")]
 pub(crate) use listener::serve_plain;
 pub(crate) use listener::serve_tls;

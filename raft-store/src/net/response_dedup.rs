@@ -13,7 +13,9 @@ type AppendOutcome = Result<AppendResult<TypeConfig>, Fatal<TypeConfig>>;
 
 /// Returns the responses without those that repeat the previous one. A repeat at the very end is still sent, because a
 /// request without a response would count as lost.
-pub(super) fn dedup_responses<S: Stream<Item = AppendOutcome> + Send + 'static>(responses: S) -> impl Stream<Item = AppendOutcome> + Send {
+pub(super) fn dedup_responses<S: Stream<Item = AppendOutcome> + Send + 'static>(
+    responses: S,
+) -> impl Stream<Item = AppendOutcome> + Send {
     unfold((Box::pin(responses.fuse()), None, None), |(mut responses, mut last_sent, mut repeated)| async move {
         loop {
             match responses.next().await {

@@ -20,9 +20,9 @@ use super::log_gaps::check_contiguous;
 use super::response_dedup::dedup_responses;
 use super::{RejectedPeerCounter, heartbeat, keep_alive, snapshots};
 use crate::cluster::Cluster;
-use crate::convert::{log_id_to_proto, optional_log_id_from_proto, entry_from_proto, vote_from_proto, vote_to_proto};
+use crate::convert::{entry_from_proto, log_id_to_proto, optional_log_id_from_proto, vote_from_proto, vote_to_proto};
 use crate::machine::{Raft, Snapshot};
-use crate::origin::{ProposalRejection, IncomingProposal, Proposer};
+use crate::origin::{IncomingProposal, ProposalRejection, Proposer};
 use crate::proto::{self, append_response, transfer_response};
 use crate::types::{TypeConfig, Vote};
 
@@ -190,8 +190,12 @@ impl proto::peer_server::Peer for PeerService {
                 let rpc = heartbeat::request_from_proto(message?).map_err(|error| invalid_argument_status(&error))?;
                 service.gate.check(node)?;
                 Self::check_vote_owner(node, &rpc.vote)?;
-                let heartbeat_response = heartbeat::receive(&service.raft, rpc).await.map_err(|error| raft_unavailable_status(&error))?;
-                Ok(proto::HeartbeatResponse { unreached: service.cluster.reachability.is_unresponsive(node), ..heartbeat_response })
+                let heartbeat_response =
+                    heartbeat::receive(&service.raft, rpc).await.map_err(|error| raft_unavailable_status(&error))?;
+                Ok(proto::HeartbeatResponse {
+                    unreached: service.cluster.reachability.is_unresponsive(node),
+                    ..heartbeat_response
+                })
             }
         }));
         let mut response = Response::new(responses);
@@ -309,7 +313,8 @@ impl proto::peer_server::Peer for PeerService {
             async move {
                 message?;
                 gate.check(node)?;
-                let (index, clock) = cluster.leader_reads.read_index().await.map_err(|error| raft_unavailable_status(&error))?;
+                let (index, clock) =
+                    cluster.leader_reads.read_index().await.map_err(|error| raft_unavailable_status(&error))?;
                 Ok(proto::ReadIndexResponse { index, clock_ms: clock.0 })
             }
         });

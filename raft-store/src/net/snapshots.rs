@@ -15,7 +15,7 @@ use crate::convert::vote_from_proto;
 use crate::disk::SharedVolume;
 use crate::env::SharedEnv;
 use crate::fault::FatalErrorSink;
-use crate::machine::{ChunkReader, StreamHeader, SnapshotReceiver, Snapshot, SnapshotSource, parse_header};
+use crate::machine::{ChunkReader, Snapshot, SnapshotReceiver, SnapshotSource, StreamHeader, parse_header};
 use crate::proto::peer_client::PeerClient;
 use crate::proto::{SnapshotChunk, snapshot_chunk::Part};
 use crate::types::{SnapshotMeta, Vote};
@@ -130,7 +130,8 @@ pub(super) async fn receive(
     if meta.last_log_id.is_some_and(|last| last.leader_id > vote.leader_id) {
         return Err(Status::invalid_argument("the snapshot contains entries of a later leader than its sender"));
     }
-    let mut receiver = SnapshotReceiver::start(context.volume, context.data_dir, &meta).map_err(|error| io_error_to_status(&error))?;
+    let mut receiver =
+        SnapshotReceiver::start(context.volume, context.data_dir, &meta).map_err(|error| io_error_to_status(&error))?;
     loop {
         match next_chunk(&mut stream).await?.part {
             #[cfg_attr(not(feature = "simulation"), expect(unused_mut, reason = "only the simulation mutates the run"))]

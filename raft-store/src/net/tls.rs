@@ -54,7 +54,10 @@ struct ForeignClusterLog(parking_lot::Mutex<BTreeSet<u64>>);
 
 impl ForeignClusterLog {
     fn log_once(&self, node: u64, address: &str, error: &io::Error) {
-        let rejection = error.get_ref().and_then(|inner| inner.downcast_ref::<rustls::Error>()).and_then(verify::peer_certificate_error);
+        let rejection = error
+            .get_ref()
+            .and_then(|inner| inner.downcast_ref::<rustls::Error>())
+            .and_then(verify::peer_certificate_error);
         if let Some(verify::PeerCertificateError::ForeignCluster(found)) = rejection
             && self.0.lock().insert(node)
         {

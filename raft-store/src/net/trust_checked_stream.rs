@@ -22,7 +22,12 @@ pub(super) struct TrustCheckedStream<S> {
 
 impl<S> TrustCheckedStream<S> {
     /// Wraps a stream. `trust_version` is the value of [`PeerTls::trust_version`] from before the handshake.
-    pub(super) fn new(io: S, tls: Arc<PeerTls>, trust_version: u64, certificates: Option<&[CertificateDer<'_>]>) -> Self {
+    pub(super) fn new(
+        io: S,
+        tls: Arc<PeerTls>,
+        trust_version: u64,
+        certificates: Option<&[CertificateDer<'_>]>,
+    ) -> Self {
         let certificates = certificates.unwrap_or_default().iter().map(|der| der.clone().into_owned()).collect();
         Self { io, tls, certificates, trust_version }
     }

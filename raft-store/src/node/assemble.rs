@@ -5,18 +5,20 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use openraft::{Config, SnapshotPolicy};
 use raft_store_core::backfill::Backfills;
-use raft_store_core::{TableDescriptor, ClusterLevel, Store};
+use raft_store_core::{ClusterLevel, Store, TableDescriptor};
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
-use super::table_observer::InternalTableObserver;
 use super::options::{NodeOptions, StartError, trust_error};
 use super::start::{parse_advertised_address, wall_clock, write_member_file};
-use super::{OwnedResources, Node, PeerRuntime};
-use crate::agreement::{AgreementTasks, AgreementMetrics, Quarantine};
-use crate::cluster::{CatchUpTracker, Cluster, NodeFiles, Nodes, PeerDirectory, Reachability, HealthReports};
+use super::table_observer::InternalTableObserver;
+use super::{Node, OwnedResources, PeerRuntime};
+use crate::agreement::{AgreementMetrics, AgreementTasks, Quarantine};
+use crate::cluster::{CatchUpTracker, Cluster, HealthReports, NodeFiles, Nodes, PeerDirectory, Reachability};
 use crate::dial::PeerDialer;
-use crate::disk::{DataDirLock, Database, DiskMonitor, LogStore, OpenError, OpenFailure, Sentinel, SyncThread, classify_open_error};
+use crate::disk::{
+    DataDirLock, Database, DiskMonitor, LogStore, OpenError, OpenFailure, Sentinel, SyncThread, classify_open_error,
+};
 use crate::duties::BackgroundTasks;
 use crate::env::SharedEnv;
 use crate::fault::FatalError;
@@ -24,11 +26,15 @@ use crate::filling::BackfillTask;
 use crate::machine::Raft;
 use crate::machine::{StateMachine, StateObserver};
 use crate::metrics::{PeerFailureCounter, StoreMetrics};
-use crate::net::{PeerChannels, PeerLimiters, PeerGate, HeartbeatAcks, NetworkFactory, PeerService, ReplicationTracker, TlsDialer, serve_tls};
-use crate::origin::{
-    DiskAdmission, ProposalForwarder, FreshnessTracker, InternalStore, LeaderReads, LeaderClock, ClockOffsets, ReplicatedBackend, Proposer, ReadIndexClient,
+use crate::net::{
+    HeartbeatAcks, NetworkFactory, PeerChannels, PeerGate, PeerLimiters, PeerService, ReplicationTracker, TlsDialer,
+    serve_tls,
 };
-use crate::renewal::{PeerCredentials, CertificateRenewer};
+use crate::origin::{
+    ClockOffsets, DiskAdmission, FreshnessTracker, InternalStore, LeaderClock, LeaderReads, ProposalForwarder,
+    Proposer, ReadIndexClient, ReplicatedBackend,
+};
+use crate::renewal::{CertificateRenewer, PeerCredentials};
 use crate::tasks::TrackedTasks;
 use crate::trust::keyring::DataKey;
 use crate::trust::{ClusterId, ClusterKey, KeyringSealer, NodeIdentity, PeerTls};
@@ -96,12 +102,16 @@ pub(crate) fn check_owner(database: &Database, node: u64, cluster: ClusterId, is
     let owner = encode_owner(node, cluster);
     match database.meta("owner")? {
         // With an empty database and its old ID, the node could vote a second time in a term that it has forgotten.
-        None if !is_new => Err(StartError::Damaged { reason: "the database is empty and has no recorded owner".to_owned() }),
+        None if !is_new => {
+            Err(StartError::Damaged { reason: "the database is empty and has no recorded owner".to_owned() })
+        }
         None => Ok(database.set_meta("owner", &owner)?),
         Some(found) if found == owner => Ok(()),
         Some(found) => {
             let found = String::from_utf8_lossy(&found).into_owned();
-            Err(StartError::MismatchedFiles(format!("the database belongs to node {found}, but the directory to node {node} {cluster}")))
+            Err(StartError::MismatchedFiles(format!(
+                "the database belongs to node {found}, but the directory to node {node} {cluster}"
+            )))
         }
     }
 }
@@ -198,7 +208,8 @@ impl NodeBuilder {
         let env = self.env.clone();
         let sealer = Arc::new(KeyringSealer::new(move |buffer| env.fill_random(buffer)));
         if let Some((key, first_data_key)) = initial_keys {
-            let key = ClusterKey::from_bytes(key.expose()).ok_or_else(|| trust_error("the cluster key is malformed"))?;
+            let key =
+                ClusterKey::from_bytes(key.expose()).ok_or_else(|| trust_error("the cluster key is malformed"))?;
             sealer.init_with_first_key(key, first_data_key).map_err(trust_error)?;
         }
         let handle = runtime.handle().clone();
@@ -255,7 +266,8 @@ impl NodeBuilder {
         }
         let listener = TcpListener::bind(self.options.peer_listen).await?;
         let sync = SyncThread::start(Arc::clone(&database), self.options.debug_fsync_delay)?;
-        let tls = PeerTls::new(self.cluster, &ca_certificates, &identity, wall_clock(&self.env)).map_err(trust_error)?;
+        let tls =
+            PeerTls::new(self.cluster, &ca_certificates, &identity, wall_clock(&self.env)).map_err(trust_error)?;
         let tls = Arc::new(tls);
         let dialer = Arc::new(TlsDialer::new(Arc::clone(&tls)));
         Ok(NodeResources {
@@ -270,7 +282,11 @@ impl NodeBuilder {
     }
 
     #[expect(clippy::too_many_lines, reason = "the single place where all components are wired together")]
-    pub(crate) async fn assemble(self, sealer: Arc<KeyringSealer>, resources: NodeResources) -> Result<Node, StartError> {
+    pub(crate) async fn assemble(
+        self,
+        sealer: Arc<KeyringSealer>,
+        resources: NodeResources,
+    ) -> Result<Node, StartError> {
         let NodeResources { database, sync, disk_monitor, sentinel, dialer, listener: peer_listener, tls } = resources;
         let address = parse_advertised_address(&self.options)?;
         let mut log = LogStore::open(Arc::clone(&database), Arc::clone(&sync))?;
@@ -343,7 +359,9 @@ impl NodeBuilder {
 
         let offsets = Arc::new(ClockOffsets::new(self.env.clone()));
         let freshness = Arc::new(FreshnessTracker::new(self.env.clone()));
-        let internal_tables = [TableDescriptor::for_table::<Nodes>(), TableDescriptor::for_table::<Backfills>()].into_iter().chain(crate::trust::TABLES);
+        let internal_tables = [TableDescriptor::for_table::<Nodes>(), TableDescriptor::for_table::<Backfills>()]
+            .into_iter()
+            .chain(crate::trust::TABLES);
         let tables: Vec<TableDescriptor> =
             internal_tables.chain(crate::agreement::TABLES).chain(self.options.tables.iter().copied()).collect();
         let known = tables.iter().map(|table| table.id).collect();
@@ -355,7 +373,8 @@ impl NodeBuilder {
             env: self.env.clone(),
             exempt_tables: tables.iter().filter(|table| table.writable_when_disk_full).map(|table| table.id).collect(),
         };
-        let proposer = Proposer::start(raft.clone(), Arc::clone(&shared), Arc::clone(&offsets), self.node, known, disk_admission);
+        let proposer =
+            Proposer::start(raft.clone(), Arc::clone(&shared), Arc::clone(&offsets), self.node, known, disk_admission);
         let forwarder = ProposalForwarder::new(self.node, proposer.clone(), Arc::clone(&channels));
         let time = LeaderClock::new(self.node, Arc::clone(&shared), Arc::clone(&offsets));
         let leader_reads = LeaderReads { raft: raft.clone(), acks, time };
@@ -379,7 +398,8 @@ impl NodeBuilder {
             Arc::clone(&quarantine),
         ));
         let audit_observer = self.options.audit_observer.clone();
-        let internal_store = Store::new(Arc::new(InternalStore(Arc::clone(&origin)))).with_observer(audit_observer.clone());
+        let internal_store =
+            Store::new(Arc::new(InternalStore(Arc::clone(&origin)))).with_observer(audit_observer.clone());
         let stop = CancellationToken::new();
         let cluster = Arc::new(Cluster {
             id: self.cluster,
@@ -443,8 +463,12 @@ impl NodeBuilder {
         .start();
         BackfillTask { cluster: Arc::clone(&cluster), pending: self.options.late_indexes, stop: stop.clone() }.start();
         let agreement = AgreementMetrics::new().map_err(metrics_error)?;
-        let agreement_tasks =
-            AgreementTasks { cluster: Arc::clone(&cluster), internal_store, metrics: agreement.clone(), stop: stop.clone() };
+        let agreement_tasks = AgreementTasks {
+            cluster: Arc::clone(&cluster),
+            internal_store,
+            metrics: agreement.clone(),
+            stop: stop.clone(),
+        };
         agreement_tasks.start();
         let recovered = Arc::new(AtomicBool::new(false));
         let (done, recovering) = (Arc::clone(&recovered), raft.clone());

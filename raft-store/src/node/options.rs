@@ -133,7 +133,9 @@ pub enum StartError {
     #[error("the data directory mixes nodes: {0}")]
     MismatchedFiles(String),
     /// The cluster is at a level that this version does not support.
-    #[error("the cluster is at level {found}, but this version supports only up to level {supported}: install a newer version")]
+    #[error(
+        "the cluster is at level {found}, but this version supports only up to level {supported}: install a newer version"
+    )]
     UnsupportedLevel {
         /// The cluster level of the stored state.
         found: u32,

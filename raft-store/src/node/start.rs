@@ -9,15 +9,15 @@ use raft_store_core::{NodeId, StoreRequest, Timestamp, TxDecision, backfill};
 use rustls_pki_types::CertificateDer;
 
 use super::Node;
-use super::assemble::{StartMode, NodeBuilder};
-use super::options::{NodeOptions, DataDirState, StartError, trust_error};
-use crate::cluster::{NodeFiles, request_join, insert_first_node};
+use super::assemble::{NodeBuilder, StartMode};
+use super::options::{DataDirState, NodeOptions, StartError, trust_error};
+use crate::cluster::{NodeFiles, insert_first_node, request_join};
 use crate::disk::{DataDirLock, is_disk_error};
 use crate::env::SharedEnv;
 use crate::trust::keyring::{self, DataKey};
 use crate::trust::{
     ClusterCa, ClusterId, ClusterKey, JoinToken, NodeIdentity, NodeKey, PeerAddress, PeerIdentity, RecoveryBundle,
-    WallClock, ca, is_clock_plausible, cluster_record,
+    WallClock, ca, cluster_record, is_clock_plausible,
 };
 use crate::types::PeerNode;
 
@@ -188,7 +188,8 @@ pub async fn join(options: NodeOptions, token: &str) -> Result<Node, StartError>
     let response = request_join(&token, &key, &address, &wall_clock(&env)).await?;
     let cluster: ClusterId = response.cluster_id.parse().map_err(trust_error)?;
     let ca_certificates = crate::trust::split_certificates(&response.ca_der).unwrap_or_default();
-    let pinned = ca_certificates.first().filter(|first| crate::trust::CaPin::from_certificate(first) == Some(token.pin));
+    let pinned =
+        ca_certificates.first().filter(|first| crate::trust::CaPin::from_certificate(first) == Some(token.pin));
     let Some(cluster_ca) = pinned.cloned() else {
         return Err(StartError::Trust("the CA in the join response does not match the join token's pin".to_owned()));
     };

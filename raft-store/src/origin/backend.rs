@@ -7,16 +7,16 @@ use raft_store_core::apply::ApplyVerdict;
 use raft_store_core::limits::{MAX_IN_FLIGHT, MAX_RETRIES, MAX_WAITING};
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
 use raft_store_core::{
-    AbortError, AttemptId, StoreResponse, Freshness as Wanted, Mutant, StoreRequest, Revision, StoreError, Timestamp, Tx, TxDecision,
-    View, layout, wire,
+    AbortError, AttemptId, Freshness as Wanted, Mutant, Revision, StoreError, StoreRequest, StoreResponse, Timestamp,
+    Tx, TxDecision, View, layout, wire,
 };
 use tokio::sync::{OwnedMutexGuard, Semaphore, SemaphorePermit};
 use tokio::time::{Instant, timeout_at};
 
-use super::freshness::FreshnessTracker;
 use super::conflict_queues::ConflictQueues;
+use super::freshness::FreshnessTracker;
 use super::read_index::{ReadIndexClient, ReadIndexError};
-use super::submit::{SubmitOutcome, AttemptSubmitter};
+use super::submit::{AttemptSubmitter, SubmitOutcome};
 use crate::agreement::Quarantine;
 use crate::clock::ClockSample;
 use crate::env::SharedEnv;
@@ -99,10 +99,16 @@ impl ReplicatedBackend {
     }
 
     /// Runs the closure on a view at or above `min_revision`.
-    fn evaluate(&self, f: &mut TxFn<'_>, min_revision: Revision, remaining: Duration) -> Result<Evaluation, StoreError> {
+    fn evaluate(
+        &self,
+        f: &mut TxFn<'_>,
+        min_revision: Revision,
+        remaining: Duration,
+    ) -> Result<Evaluation, StoreError> {
         let kv = self.shared.view().map_err(|_| StoreError::Stopped)?;
         let clock_sample = self.shared.clock.sample();
-        let view = View::open(&kv, &*self.shared.sealer, clock_sample.time).map_err(|abort| abort_to_store_error(&abort))?;
+        let view =
+            View::open(&kv, &*self.shared.sealer, clock_sample.time).map_err(|abort| abort_to_store_error(&abort))?;
         let revision = view.position().applied;
         if revision < min_revision {
             return Err(NOT_DONE);
@@ -134,7 +140,11 @@ impl ReplicatedBackend {
         permit.map_err(|_| NOT_DONE)?.map_err(|_| StoreError::Stopped)
     }
 
-    pub(super) async fn run_transaction(&self, cx: &StoreRequest, f: &mut TxFn<'_>) -> Result<StoreResponse<()>, StoreError> {
+    pub(super) async fn run_transaction(
+        &self,
+        cx: &StoreRequest,
+        f: &mut TxFn<'_>,
+    ) -> Result<StoreResponse<()>, StoreError> {
         let deadline = Instant::now() + cx.timeout;
         let _permit = self.acquire_permit(deadline).await?;
         // An index, confirmed by the leader, that covers everything acknowledged before this request arrived.
@@ -265,7 +275,12 @@ impl ReplicatedBackend {
         Ok(revision)
     }
 
-    pub(super) async fn read(&self, cx: &StoreRequest, freshness: Wanted, f: &mut ViewFn<'_>) -> Result<StoreResponse<()>, StoreError> {
+    pub(super) async fn read(
+        &self,
+        cx: &StoreRequest,
+        freshness: Wanted,
+        f: &mut ViewFn<'_>,
+    ) -> Result<StoreResponse<()>, StoreError> {
         match freshness {
             Wanted::Local => {
                 let age = self.freshness.age().unwrap_or(Duration::MAX);
@@ -275,7 +290,8 @@ impl ReplicatedBackend {
             Wanted::AtLeast(min_revision) => {
                 // A view shows a batch shortly before its index is published as applied, and the minimum revision may
                 // come from such a view.
-                if self.shared.applied_index() < min_revision && self.read_local(&mut |_| Ok(()), min_revision).is_err() {
+                if self.shared.applied_index() < min_revision && self.read_local(&mut |_| Ok(()), min_revision).is_err()
+                {
                     let index = self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(cx.timeout)).await?;
                     if index < min_revision {
                         // The revision is in the future, and the read must not wait until something is written.
@@ -303,7 +319,12 @@ impl ReplicatedBackend {
         }
     }
 
-    async fn read_issuing(&self, cx: &StoreRequest, grace: Duration, f: &mut ViewFn<'_>) -> Result<StoreResponse<()>, StoreError> {
+    async fn read_issuing(
+        &self,
+        cx: &StoreRequest,
+        grace: Duration,
+        f: &mut ViewFn<'_>,
+    ) -> Result<StoreResponse<()>, StoreError> {
         let within_grace = || self.freshness.age_within(grace);
         let skip_confirmation = self.freshness.is_cut_off() && within_grace().is_some();
         if !skip_confirmation && let Ok(index) = self.confirm_read_index(ISSUING_READ_TIMEOUT.min(cx.timeout)).await {
@@ -311,7 +332,9 @@ impl ReplicatedBackend {
             return Ok(StoreResponse { value: (), revision, age: Duration::ZERO });
         }
         if within_grace().is_none() {
-            let index = self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.saturating_sub(ISSUING_READ_TIMEOUT).min(cx.timeout)).await?;
+            let index = self
+                .confirm_read_index(LINEARIZABLE_READ_TIMEOUT.saturating_sub(ISSUING_READ_TIMEOUT).min(cx.timeout))
+                .await?;
             let revision = self.read_local(f, index)?;
             return Ok(StoreResponse { value: (), revision, age: Duration::ZERO });
         }
@@ -324,7 +347,11 @@ impl ReplicatedBackend {
 }
 
 impl Backend for ReplicatedBackend {
-    fn transact<'a>(&'a self, cx: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+    fn transact<'a>(
+        &'a self,
+        cx: &'a StoreRequest,
+        f: &'a mut TxFn<'_>,
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         if self.quarantine.is_active() {
             return Box::pin(std::future::ready(Err(NOT_DONE)));
         }

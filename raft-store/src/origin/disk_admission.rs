@@ -28,7 +28,8 @@ impl DiskAdmission {
     /// Returns whether the entry creates records while the leader's disk, or the disks of a majority of the voters, are
     /// nearly full.
     pub(crate) fn should_reject(&self, entry: &wire::TxEntry, voters: &[u64]) -> bool {
-        self.is_disk_low(voters) && creates_records(entry, |table| table.0 < FIRST_DOMAIN_TABLE || self.exempt_tables.contains(&table))
+        self.is_disk_low(voters)
+            && creates_records(entry, |table| table.0 < FIRST_DOMAIN_TABLE || self.exempt_tables.contains(&table))
     }
 
     fn is_disk_low(&self, voters: &[u64]) -> bool {

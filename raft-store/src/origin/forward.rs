@@ -8,8 +8,8 @@ use tokio::sync::{mpsc, oneshot};
 use tokio_stream::StreamExt;
 use tokio_stream::wrappers::ReceiverStream;
 
-use super::proposer::{ProposalRejection, IncomingProposal, Proposer};
-use crate::net::{PeerChannels, ChannelPurpose};
+use super::proposer::{IncomingProposal, ProposalRejection, Proposer};
+use crate::net::{ChannelPurpose, PeerChannels};
 use crate::proto;
 
 /// Maximum number of proposals in one message.
@@ -43,7 +43,12 @@ struct LeaderStream {
 /// A transport that delivers proposals to the leader.
 pub(super) trait ProposalSender: Send + Sync {
     /// Sends an attempt to the leader at `address`. If the future is dropped before it completes, nothing was sent.
-    fn send(&self, leader: u64, address: &str, attempt: EncodedAttempt) -> impl Future<Output = RejectionReceiver> + Send;
+    fn send(
+        &self,
+        leader: u64,
+        address: &str,
+        attempt: EncodedAttempt,
+    ) -> impl Future<Output = RejectionReceiver> + Send;
 }
 
 /// Sends proposals to the leader, which may be this node.
@@ -64,7 +69,8 @@ impl ProposalForwarder {
         let Ok(entry) = raft_store_core::wire::TxEntry::decode(attempt.bytes.as_slice()) else { return };
         let (rejections, mut receiver) = mpsc::channel(1);
         let bytes = attempt.bytes.len();
-        let proposal = IncomingProposal { entry, encoded_len: bytes, is_resend: attempt.is_resend, origin: self.node, rejections };
+        let proposal =
+            IncomingProposal { entry, encoded_len: bytes, is_resend: attempt.is_resend, origin: self.node, rejections };
         self.local.submit(proposal).await;
         self.channels.runtime().spawn(async move {
             // `None` means that the entry was appended and applied, or that Raft has stopped. If the sender were
@@ -112,7 +118,10 @@ async fn hold_until_closed(mut rejection_sender: oneshot::Sender<ProposalRejecti
 
 type PendingSends = Arc<Mutex<BTreeMap<Vec<u8>, oneshot::Sender<ProposalRejection>>>>;
 
-async fn run_stream(mut client: proto::peer_client::PeerClient<tonic::transport::Channel>, mut queue: mpsc::Receiver<QueuedAttempt>) {
+async fn run_stream(
+    mut client: proto::peer_client::PeerClient<tonic::transport::Channel>,
+    mut queue: mpsc::Receiver<QueuedAttempt>,
+) {
     let pending: PendingSends = Arc::default();
     let (batches, receiver) = mpsc::channel(MAX_QUEUED_BATCHES);
     let responses = client.propose(ReceiverStream::new(receiver));
@@ -140,7 +149,11 @@ async fn run_stream(mut client: proto::peer_client::PeerClient<tonic::transport:
     queue.close();
 }
 
-async fn send_batches(queue: &mut mpsc::Receiver<QueuedAttempt>, batches: &mpsc::Sender<proto::ProposeBatch>, pending: &PendingSends) {
+async fn send_batches(
+    queue: &mut mpsc::Receiver<QueuedAttempt>,
+    batches: &mpsc::Sender<proto::ProposeBatch>,
+    pending: &PendingSends,
+) {
     let mut queued = Vec::with_capacity(MAX_BATCH_PROPOSALS);
     while queue.recv_many(&mut queued, MAX_BATCH_PROPOSALS).await > 0 {
         // Remove the sends that are no longer awaited, because their outcome is known.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
-use raft_store_core::{StoreResponse, Freshness, StoreRequest, StoreError};
+use raft_store_core::{Freshness, StoreError, StoreRequest, StoreResponse};
 
 use super::ReplicatedBackend;
 
@@ -11,7 +11,11 @@ use super::ReplicatedBackend;
 pub(crate) struct InternalStore(pub(crate) Arc<ReplicatedBackend>);
 
 impl Backend for InternalStore {
-    fn transact<'a>(&'a self, cx: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+    fn transact<'a>(
+        &'a self,
+        cx: &'a StoreRequest,
+        f: &'a mut TxFn<'_>,
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         Box::pin(self.0.run_transaction(cx, f))
     }
 

@@ -7,6 +7,8 @@
 //! ```
 
 mod backend;
+mod clock_offsets;
+mod conflict_queues;
 mod disk_admission;
 mod forward;
 mod freshness;
@@ -14,18 +16,16 @@ mod internal_store;
 mod leader_reads;
 mod leader_time;
 mod proposer;
-mod conflict_queues;
 mod read_index;
 mod submit;
-mod clock_offsets;
 
 pub(crate) use backend::ReplicatedBackend;
+pub(crate) use clock_offsets::ClockOffsets;
 pub(crate) use disk_admission::DiskAdmission;
 pub(crate) use forward::ProposalForwarder;
 pub(crate) use freshness::FreshnessTracker;
 pub(crate) use internal_store::InternalStore;
 pub(crate) use leader_reads::LeaderReads;
 pub(crate) use leader_time::LeaderClock;
-pub(crate) use proposer::{ProposalRejection, IncomingProposal, Proposer};
+pub(crate) use proposer::{IncomingProposal, ProposalRejection, Proposer};
 pub(crate) use read_index::ReadIndexClient;
-pub(crate) use clock_offsets::ClockOffsets;

@@ -15,8 +15,8 @@ use raft_store_core::limits::{MAX_DEADLINE_MS, MAX_ENTRY_BYTES};
 use raft_store_core::{ClusterLevel, Mutant, TableId, Timestamp, wire};
 use tokio::sync::mpsc;
 
-use super::disk_admission::DiskAdmission;
 use super::clock_offsets::ClockOffsets;
+use super::disk_admission::DiskAdmission;
 use crate::machine::{Raft, SharedState};
 use crate::proto::{self, RefusalKind};
 use crate::types::{CallbackResponder, LeaderId, Proposal};
@@ -190,7 +190,8 @@ impl ProposerTask {
         }
         let inherited = self.raft.metrics().borrow_watched().last_log_index.unwrap_or_default();
         let mut applied = self.shared.applied.subscribe();
-        let waited = tokio::time::timeout(INHERITED_ENTRIES_TIMEOUT, applied.wait_for(|applied| *applied >= inherited)).await;
+        let waited =
+            tokio::time::timeout(INHERITED_ENTRIES_TIMEOUT, applied.wait_for(|applied| *applied >= inherited)).await;
         if !matches!(waited, Ok(Ok(_))) {
             return None;
         }
@@ -207,7 +208,12 @@ impl ProposerTask {
 
     /// Returns the reason a proposal must not be appended, if there is one. A resend is only checked for being
     /// well-formed and for a deadline that is not too far ahead; the state machine decides the rest.
-    fn find_rejection_reason(&self, incoming: &IncomingProposal, level: ClusterLevel, voters: &[u64]) -> Option<RefusalKind> {
+    fn find_rejection_reason(
+        &self,
+        incoming: &IncomingProposal,
+        level: ClusterLevel,
+        voters: &[u64],
+    ) -> Option<RefusalKind> {
         let entry = &incoming.entry;
         // The state machine cannot skip an entry that it does not understand, so a malformed entry in the log would
         // stop every node.
@@ -248,7 +254,12 @@ impl ProposerTask {
         incoming.entry.stamp_ms = self.last_stamp.0;
         incoming.entry.origin = incoming.origin;
         let bytes = incoming.entry.encode_to_vec();
-        StampedProposal { bytes, attempt: incoming.entry.attempt, rejections: incoming.rejections, stamp: self.last_stamp }
+        StampedProposal {
+            bytes,
+            attempt: incoming.entry.attempt,
+            rejections: incoming.rejections,
+            stamp: self.last_stamp,
+        }
     }
 
     async fn propose(&self, leader: LeaderId, proposal: StampedProposal) {

@@ -18,7 +18,7 @@ use super::leader_time::LeaderClock;
 use crate::machine::Raft;
 use crate::machine::SharedState;
 use crate::metrics::StoreMetrics;
-use crate::net::{PeerChannels, CallStream, ChannelPurpose};
+use crate::net::{CallStream, ChannelPurpose, PeerChannels};
 use crate::proto;
 
 /// How long a follower waits for the leader's response.

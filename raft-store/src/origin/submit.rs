@@ -11,7 +11,7 @@ use raft_store_core::{AttemptId, Mutant, Timestamp, wire};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-use super::forward::{EncodedAttempt, ProposalForwarder, RejectionReceiver, ProposalSender};
+use super::forward::{EncodedAttempt, ProposalForwarder, ProposalSender, RejectionReceiver};
 use super::proposer::ProposalRejection;
 use crate::machine::{Raft, SharedState};
 use crate::proto::RefusalKind;
@@ -101,10 +101,14 @@ impl<S: ProposalSender> AttemptSubmitter<S> {
                         return SubmitOutcome::Rejected(rejection.kind, rejection.stamp);
                     }
                 }
-                SendStatus::StreamLost | SendStatus::TimedOut | SendStatus::LeaderChanged if Mutant::UnknownReevaluated.is_active() => {
+                SendStatus::StreamLost | SendStatus::TimedOut | SendStatus::LeaderChanged
+                    if Mutant::UnknownReevaluated.is_active() =>
+                {
                     return SubmitOutcome::Unknown;
                 }
-                SendStatus::Rejected(_) | SendStatus::StreamLost | SendStatus::TimedOut | SendStatus::LeaderChanged => in_doubt = true,
+                SendStatus::Rejected(_) | SendStatus::StreamLost | SendStatus::TimedOut | SendStatus::LeaderChanged => {
+                    in_doubt = true
+                }
             }
             let retry_at = (Instant::now() + RETRY_DELAY).min(deadline);
             tokio::select! {
@@ -186,7 +190,11 @@ fn interpret_outcome(applied: AppliedEntry, entry: &wire::TxEntry, in_doubt: boo
     if in_doubt && is_negative && may_be_forgotten { SubmitOutcome::Unknown } else { SubmitOutcome::Applied(applied) }
 }
 
-fn outcome_at_deadline(outcome: &mut oneshot::Receiver<AppliedEntry>, entry: &wire::TxEntry, in_doubt: bool) -> SubmitOutcome {
+fn outcome_at_deadline(
+    outcome: &mut oneshot::Receiver<AppliedEntry>,
+    entry: &wire::TxEntry,
+    in_doubt: bool,
+) -> SubmitOutcome {
     match outcome.try_recv() {
         Ok(applied) => interpret_outcome(applied, entry, in_doubt),
         Err(_) if in_doubt => SubmitOutcome::Unknown,

@@ -106,7 +106,8 @@ async fn rejected_means_that_no_send_was_appended() {
     let (outcome, resend_flags) = fixture.submit(&[SendBehaviour::Rejected(RefusalLate)]).await;
     assert!(matches!(outcome, SubmitOutcome::Rejected(RefusalLate, Timestamp(3))));
     assert_eq!(resend_flags, [false]);
-    let (outcome, resend_flags) = fixture.submit(&[RefusalNotLeader, RefusalBusy, RefusalFull].map(SendBehaviour::Rejected)).await;
+    let (outcome, resend_flags) =
+        fixture.submit(&[RefusalNotLeader, RefusalBusy, RefusalFull].map(SendBehaviour::Rejected)).await;
     assert!(matches!(outcome, SubmitOutcome::Rejected(RefusalFull, _)));
     assert_eq!(resend_flags, [false; 3]);
     let (outcome, resend_flags) = fixture.submit(&[SendBehaviour::Rejected(RefusalNotLeader)]).await;
@@ -116,7 +117,9 @@ async fn rejected_means_that_no_send_was_appended() {
     assert!(matches!(outcome, SubmitOutcome::NotSent));
 
     // If the outcome of one send is unknown, so is the attempt's, even if the next send is rejected.
-    for in_doubt in [SendBehaviour::Lost, SendBehaviour::Rejected(RefusalDiscarded), SendBehaviour::Rejected(RefusalUnknown)] {
+    for in_doubt in
+        [SendBehaviour::Lost, SendBehaviour::Rejected(RefusalDiscarded), SendBehaviour::Rejected(RefusalUnknown)]
+    {
         for next in [RefusalLate, RefusalFull, RefusalNotLeader] {
             let (outcome, resend_flags) = fixture.submit(&[in_doubt, SendBehaviour::Rejected(next)]).await;
             assert!(matches!(outcome, SubmitOutcome::Unknown));
@@ -140,7 +143,10 @@ async fn late_resend_after_a_cluster_time_jump_leaves_the_outcome_unknown() {
     let (outcome, _) = fixture.submit(&[SendBehaviour::Lost, SendBehaviour::Late(OUTCOME_GUARANTEED_MS + 1)]).await;
     assert!(matches!(outcome, SubmitOutcome::Unknown), "the outcome of the first may be forgotten");
     let (outcome, _) = fixture.submit(&[SendBehaviour::Lost, SendBehaviour::Late(OUTCOME_GUARANTEED_MS)]).await;
-    assert!(matches!(outcome, SubmitOutcome::Applied(found) if found == late_outcome(OUTCOME_GUARANTEED_MS)), "it would be remembered");
+    assert!(
+        matches!(outcome, SubmitOutcome::Applied(found) if found == late_outcome(OUTCOME_GUARANTEED_MS)),
+        "it would be remembered"
+    );
     let (outcome, _) = fixture.submit(&[SendBehaviour::Late(OUTCOME_GUARANTEED_MS + 1)]).await;
     assert!(matches!(outcome, SubmitOutcome::Applied(_)), "there was no other");
     fixture.node.shutdown().await;

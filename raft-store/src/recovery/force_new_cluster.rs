@@ -5,7 +5,7 @@ use raft_store_core::apply::decode;
 use raft_store_core::kv::Batch;
 use raft_store_core::{Revision, Timestamp};
 
-use super::new_cluster::{NewClusterCredentials, FoundingNode, NewClusterBuilder};
+use super::new_cluster::{FoundingNode, NewClusterBuilder, NewClusterCredentials};
 use super::survey::SurvivorData;
 use super::{RecoveryError, RecoveryStepsFn, SurvivorReport, first_log_index, staged_files};
 use crate::cluster::remove_all_except;
@@ -82,8 +82,18 @@ async fn force_new_cluster(
     let shared = &survivor_data.machine.0;
     let kv = shared.view()?;
     let incarnation = survivor_data.incarnation() + 1;
-    let founder = FoundingNode { env: &survivor_data.env, options: &survivor_data.options, sealer: &survivor_data.sealer, node: survivor_data.node };
-    let mut new_cluster = NewClusterBuilder::new(founder, &kv, load_progress(&kv)?, first_log_index(incarnation, survivor_data.env.wall_ms()));
+    let founder = FoundingNode {
+        env: &survivor_data.env,
+        options: &survivor_data.options,
+        sealer: &survivor_data.sealer,
+        node: survivor_data.node,
+    };
+    let mut new_cluster = NewClusterBuilder::new(
+        founder,
+        &kv,
+        load_progress(&kv)?,
+        first_log_index(incarnation, survivor_data.env.wall_ms()),
+    );
     apply_log_tail(&survivor_data.tail, &mut new_cluster)?;
     let address = survivor_data.options.peer_advertise.clone();
     let next_data_key = keyring::next_key_id(&new_cluster.view()?)?;
@@ -109,5 +119,8 @@ async fn force_new_cluster(
     survivor_data.database.begin_new_log(&kv, changes.state, &changes.meta)?;
     let created = Timestamp(u64::try_from(survivor_data.env.wall_ms()).unwrap_or_default());
     let cluster_key = (*cluster_key).clone();
-    Ok((survivor, RecoveryBundle { cluster: credentials.id, created, cluster_key, earlier_keys: earlier, ca: credentials.ca }))
+    Ok((
+        survivor,
+        RecoveryBundle { cluster: credentials.id, created, cluster_key, earlier_keys: earlier, ca: credentials.ca },
+    ))
 }

@@ -16,7 +16,7 @@ mod write_overlay;
 
 use raft_store_core::{AbortError, Tx, View};
 
-pub use rebuild::{StateLoader, RebuiltState, ReplayLimit};
+pub use rebuild::{RebuiltState, ReplayLimit, StateLoader};
 pub use survey::{SurvivorReport, VoterStatus, survey};
 
 pub use force_new_cluster::recover;

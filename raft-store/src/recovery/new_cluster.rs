@@ -3,7 +3,7 @@
 
 use openraft::vote::RaftLeaderId;
 use prost::Message;
-use raft_store_core::apply::{Overlay, ApplyVerdict, apply};
+use raft_store_core::apply::{ApplyVerdict, Overlay, apply};
 use raft_store_core::kv::{Batch, WriteOp};
 use raft_store_core::{AbortError, AttemptId, Keyspace, NodeId, ReadKv, Revision, Timestamp, Tx, View, layout, wire};
 
@@ -50,7 +50,12 @@ pub(super) struct NewClusterWrites {
 }
 
 impl<'a> NewClusterBuilder<'a> {
-    pub(super) fn new(founder: FoundingNode<'a>, state: &'a dyn ReadKv, progress: ApplyProgress, next_index: u64) -> Self {
+    pub(super) fn new(
+        founder: FoundingNode<'a>,
+        state: &'a dyn ReadKv,
+        progress: ApplyProgress,
+        next_index: u64,
+    ) -> Self {
         Self { founder, overlay: WriteOverlay::new(state), progress, next_index }
     }
 
@@ -97,10 +102,13 @@ impl<'a> NewClusterBuilder<'a> {
             configs: vec![proto::VoterSet { voters: vec![node] }],
             nodes: vec![proto::Member { id: node, address: options.peer_advertise.clone() }],
         };
-        let membership = stored_membership_to_proto(&StoredMembership::new(Some(last), membership_from_proto(single_voter)?));
+        let membership =
+            stored_membership_to_proto(&StoredMembership::new(Some(last), membership_from_proto(single_voter)?));
         let meta = |name: &str, bytes: Vec<u8>| WriteOp::Set(Keyspace::State, layout::meta_key(name), Some(bytes));
-        let writes =
-            vec![meta("membership", membership.encode_to_vec()), meta("log_id", log_id_to_proto(&last).encode_to_vec())];
+        let writes = vec![
+            meta("membership", membership.encode_to_vec()),
+            meta("log_id", log_id_to_proto(&last).encode_to_vec()),
+        ];
         self.overlay.add(Batch { writes });
         let vote = vote_to_proto(&Vote { leader_id: leader, committed: true });
         let meta = [
@@ -137,7 +145,8 @@ impl NewClusterCredentials {
                 lifetime_ms: options.certificate_lifetime_ms(),
             })
             .map_err(state_error)?;
-        let identity = NodeIdentity::new(key, vec![certificate, cluster_ca.certificate().clone()]).map_err(state_error)?;
+        let identity =
+            NodeIdentity::new(key, vec![certificate, cluster_ca.certificate().clone()]).map_err(state_error)?;
         Ok(Self { id, ca: cluster_ca, identity })
     }
 }

@@ -11,10 +11,10 @@ use raft_store_core::{AbortError, ClusterLevel, Revision, Timestamp, View};
 
 use super::restore::RestoreError;
 use crate::backup::framing;
-use crate::convert::{malformed, entry_from_proto};
+use crate::convert::{entry_from_proto, malformed};
 use crate::disk::{Database, SortedRunWriter, StateView};
 use crate::env::SharedEnv;
-use crate::machine::{ApplyProgress, load_progress, write_position, apply_entry};
+use crate::machine::{ApplyProgress, apply_entry, load_progress, write_position};
 use crate::proto;
 use crate::trust::{ClusterKey, KeyringSealer};
 use crate::types::Entry;
@@ -228,7 +228,9 @@ impl RebuiltState {
                 Err(error) => drop(first_error.get_or_insert(error)),
             }
         }
-        Err(RestoreError::Key(first_error.map_or_else(|| "no cluster key was given".to_owned(), |error| error.to_string())))
+        Err(RestoreError::Key(
+            first_error.map_or_else(|| "no cluster key was given".to_owned(), |error| error.to_string()),
+        ))
     }
 
     /// Runs a closure on a view of the state.
@@ -246,7 +248,8 @@ impl RebuiltState {
     /// # Errors
     /// When the disk fails.
     pub fn digest(&self) -> Result<[u8; 32], RestoreError> {
-        let digest = crate::machine::compute_digest(&StateView::open(&self.database)?, &mut crate::agreement::NoopPacer)?;
+        let digest =
+            crate::machine::compute_digest(&StateView::open(&self.database)?, &mut crate::agreement::NoopPacer)?;
         Ok(digest.ok_or_else(|| io::Error::other("the digest was interrupted"))?)
     }
 }

@@ -12,8 +12,8 @@ use std::path::{Path, PathBuf};
 use raft_store_core::kv::Kv as _;
 use raft_store_core::{AbortError, ClusterLevel, Timestamp};
 
-use super::new_cluster::{NewClusterCredentials, FoundingNode, NewClusterBuilder, state_error};
-use super::rebuild::{StateLoader, RebuiltState};
+use super::new_cluster::{FoundingNode, NewClusterBuilder, NewClusterCredentials, state_error};
+use super::rebuild::{RebuiltState, StateLoader};
 use super::{INCARNATION_BITS, RecoveryError, RecoveryStep, RecoveryStepsFn, first_log_index};
 use crate::cluster::{NodeFiles, list_nodes, remove_all_except};
 use crate::disk::{DataDirLock, FamilySlot, Sentinel, StateView};
@@ -132,7 +132,11 @@ impl RestoreSession {
     #[must_use]
     pub fn next_incarnation(&self, last: &RebuiltState) -> u64 {
         let last_incarnation = last.progress.log_id.map_or(0, |id| id.index >> INCARNATION_BITS);
-        self.used_incarnations.range(last_incarnation..=last_incarnation + MAX_SKIPPED_INCARNATIONS).next_back().unwrap_or(&last_incarnation) + 1
+        self.used_incarnations
+            .range(last_incarnation..=last_incarnation + MAX_SKIPPED_INCARNATIONS)
+            .next_back()
+            .unwrap_or(&last_incarnation)
+            + 1
     }
 
     /// Starts loading a backed-up state.
@@ -174,14 +178,16 @@ impl RestoreSession {
         let credentials = NewClusterCredentials::generate(&self.env, &self.options, node)?;
         let old = last.progress.log_id.ok_or_else(|| state_error("the last state has no position"))?;
         let incarnation = self.next_incarnation(last);
-        let old_cluster_id = last.view(|view| cluster_record::get(view))?.map(|record| record.id.to_string()).unwrap_or_default();
+        let old_cluster_id =
+            last.view(|view| cluster_record::get(view))?.map(|record| record.id.to_string()).unwrap_or_default();
         let address = self.options.peer_advertise.clone();
         // Determined at the cluster time of the restore point, because its records would count as expired later.
         let steps = point.view(domain_steps)?;
 
         let sealer = std::sync::Arc::clone(&point.sealer);
         let founder = FoundingNode { env: &self.env, options: &self.options, sealer: &sealer, node };
-        let mut builder = RestoreBuilder { founder, point: &mut point, next_index: first_log_index(incarnation, self.env.wall_ms()) };
+        let mut builder =
+            RestoreBuilder { founder, point: &mut point, next_index: first_log_index(incarnation, self.env.wall_ms()) };
         if builder.point.progress.position.level < ClusterLevel::SUPPORTED {
             builder.run_steps(&[Box::new(|tx| {
                 tx.raise_level(ClusterLevel::SUPPORTED);
@@ -230,7 +236,13 @@ impl RestoreSession {
             tracing::error!(%error, "failed to move the new cluster's files into place; the node's next start does that");
             None
         });
-        let bundle = RecoveryBundle { cluster: credentials.id, created, cluster_key: key, earlier_keys: earlier, ca: credentials.ca };
+        let bundle = RecoveryBundle {
+            cluster: credentials.id,
+            created,
+            cluster_key: key,
+            earlier_keys: earlier,
+            ca: credentials.ca,
+        };
         Ok(RestoreOutcome { bundle, node, replaced_dir })
     }
 }
@@ -244,7 +256,11 @@ impl Drop for RestoreSession {
 }
 
 /// Returns every cluster key that backups of the old cluster may be sealed with, the most recent first.
-fn collect_cluster_keys(last: &RebuiltState, current_key: &ClusterKey, bundle: &RecoveryBundle) -> Result<Vec<ClusterKey>, RestoreError> {
+fn collect_cluster_keys(
+    last: &RebuiltState,
+    current_key: &ClusterKey,
+    bundle: &RecoveryBundle,
+) -> Result<Vec<ClusterKey>, RestoreError> {
     let mut known: Vec<ClusterKey> = vec![current_key.clone()];
     let stored = last.view(earlier_keys::list)?;
     for key in std::iter::once(&bundle.cluster_key).chain(&stored).chain(&bundle.earlier_keys) {
@@ -279,7 +295,8 @@ impl RestoreBuilder<'_> {
     fn finish(self, cluster: crate::trust::ClusterId, term: u64) -> Result<(), RestoreError> {
         let database = &self.point.database;
         let kv = StateView::open(database)?;
-        let changes = NewClusterBuilder::new(self.founder, &kv, load_progress(&kv)?, self.next_index).finish(cluster, term)?;
+        let changes =
+            NewClusterBuilder::new(self.founder, &kv, load_progress(&kv)?, self.next_index).finish(cluster, term)?;
         drop(kv);
         database.write(changes.state).map_err(crate::disk::io_error)?;
         let mut batch = database.log_batch()?;
@@ -347,7 +364,8 @@ fn move_into_place(options: &NodeOptions) -> Result<Option<PathBuf>, StartError>
     }
     let replaced_dir = data_dir.join(fs::read_to_string(&placing)?);
     if let Some(external_key_path) = &options.cluster_key_file {
-        let (files, replaced_dir) = (NodeFiles::new(data_dir, Some(external_key_path)), NodeFiles::new(&replaced_dir, None));
+        let (files, replaced_dir) =
+            (NodeFiles::new(data_dir, Some(external_key_path)), NodeFiles::new(&replaced_dir, None));
         if let Some(new_cluster) = NodeFiles::new(&point, None).load_key()? {
             if let Some(old) = files.load_key()?.filter(|old| old.id() != new_cluster.id()) {
                 replaced_dir.create_data_dir()?;

@@ -13,7 +13,7 @@ use crate::cluster::NodeFiles;
 use crate::disk::{DataDirLock, Database, LogStore, Sentinel, SyncThread};
 use crate::env::SharedEnv;
 use crate::machine::StateMachine;
-use crate::net::{PeerChannels, ChannelPurpose, TlsDialer};
+use crate::net::{ChannelPurpose, PeerChannels, TlsDialer};
 use crate::node::{self, NodeOptions, StartError};
 use crate::proto;
 use crate::renewal::CertificateRenewer;
@@ -92,7 +92,9 @@ impl SurvivorData {
         node::check_owner(&database, node, cluster, false)?;
         // A node that has lost data that it had synced cannot serve as the survivor.
         let sentinel = Sentinel::open(&options.data_dir).map_err(StartError::from)?;
-        sentinel.verify(&cluster.to_string(), node, &LogStore::read_stored_state(&database)?).map_err(StartError::from)?;
+        sentinel
+            .verify(&cluster.to_string(), node, &LogStore::read_stored_state(&database)?)
+            .map_err(StartError::from)?;
         let random = env.clone();
         let sealer = Arc::new(KeyringSealer::new(move |buffer| random.fill_random(buffer)));
         let machine = StateMachine::open(Arc::clone(&database), env.clone(), Arc::clone(&sealer) as _)?;
@@ -173,8 +175,10 @@ impl SurvivorData {
                 reachable: false,
             }));
         }
-        let is_reachable = |id: &u64| *id == self.node || other_voters.iter().any(|voter| voter.node == *id && voter.reachable);
-        let has_majority = |config: &BTreeSet<u64>| config.iter().filter(|id| is_reachable(id)).count() > config.len() / 2;
+        let is_reachable =
+            |id: &u64| *id == self.node || other_voters.iter().any(|voter| voter.node == *id && voter.reachable);
+        let has_majority =
+            |config: &BTreeSet<u64>| config.iter().filter(|id| is_reachable(id)).count() > config.len() / 2;
         let has_quorum = self.membership.get_joint_config().iter().all(has_majority);
         Ok(SurvivorReport {
             cluster: self.cluster.to_string(),

@@ -6,14 +6,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use raft_store_core::cluster::JoinOptions;
-use raft_store_core::{TableDescriptor, StoreRequest, TxDecision, backfill};
+use raft_store_core::{StoreRequest, TableDescriptor, TxDecision, backfill};
 
 use super::FakeDisk;
-use crate::cluster::{NodeFiles, register_node, insert_first_node, mark_active};
+use crate::cluster::{NodeFiles, insert_first_node, mark_active, register_node};
 use crate::dial::{PeerAcceptor, PeerDialer};
 use crate::disk::{Database, SyncThread};
 use crate::env::SharedEnv;
-use crate::node::{CompactionPolicy, PeerListener, StartMode, NodeResources, Node, NodeBuilder, NodeOptions, StartError};
+use crate::node::{
+    CompactionPolicy, Node, NodeBuilder, NodeOptions, NodeResources, PeerListener, StartError, StartMode,
+};
 use crate::trust::keyring::{self, DataKey};
 use crate::trust::{ClusterId, ClusterKey, KeyringSealer};
 use crate::types::PeerNode;
@@ -145,8 +147,10 @@ pub async fn init(parts: SimulatedNodeParts, members: &[(u64, String)]) -> Resul
 /// When the transaction fails.
 pub async fn admit(node: &Node, address: &str) -> Result<u64, raft_store_core::StoreError> {
     let request = StoreRequest::new("join");
-    let allocated =
-        node.cluster.store.transact(&request, |tx| Ok(TxDecision::Commit(register_node(tx, address, JoinOptions::default())?)));
+    let allocated = node
+        .cluster
+        .store
+        .transact(&request, |tx| Ok(TxDecision::Commit(register_node(tx, address, JoinOptions::default())?)));
     Ok(allocated.await?.value)
 }
 

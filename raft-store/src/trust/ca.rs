@@ -14,7 +14,7 @@ use rustls_pki_types::CertificateDer;
 use time::OffsetDateTime;
 use zeroize::Zeroizing;
 
-use super::address::{PeerHost, PeerAddress};
+use super::address::{PeerAddress, PeerHost};
 use super::cluster_id::ClusterId;
 use super::csr::VerifiedCsrKey;
 use super::p256::{InvalidKeyError, P256Key};

@@ -156,13 +156,19 @@ pub(super) fn aead_key(key: &[u8]) -> Result<LessSafeKey, AeadError> {
 }
 
 /// Encrypts a plaintext, and returns the nonce, ciphertext and tag.
-pub(super) fn seal(key: &LessSafeKey, aad: &[u8], plaintext: &[u8], fill: FillRandom<'_>) -> Result<Vec<u8>, AeadError> {
+pub(super) fn seal(
+    key: &LessSafeKey,
+    aad: &[u8],
+    plaintext: &[u8],
+    fill: FillRandom<'_>,
+) -> Result<Vec<u8>, AeadError> {
     let nonce: [u8; NONCE_LEN] = random_bytes(fill);
     // Allocated up front, so that no reallocation leaves a copy of the plaintext behind.
     let mut body = Vec::with_capacity(plaintext.len() + key.algorithm().tag_len());
     body.extend_from_slice(plaintext);
     let nonce_bytes = nonce;
-    key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(aad), &mut body).map_err(|_| AeadError)?;
+    key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(aad), &mut body)
+        .map_err(|_| AeadError)?;
     Ok([nonce_bytes.as_slice(), &body].concat())
 }
 

@@ -185,13 +185,18 @@ pub(crate) fn reinitialise(
     rotation::clear_all(tx)?;
     keyring::retain_wrappings(tx, &previous.cluster_key.id().0, previous.next_data_key)?;
     let (term, index) = previous.last_log_id;
-    let detail = format!("from={} incarnation={} last_term={term} last_index={index}", previous.cluster_id, previous.incarnation);
+    let detail = format!(
+        "from={} incarnation={} last_term={term} last_index={index}",
+        previous.cluster_id, previous.incarnation
+    );
     events::record(tx, events::CLUSTER_RECOVERED, id.to_string(), detail);
     Ok(())
 }
 
 fn update_row(tx: &mut Tx<'_>, f: impl FnOnce(&mut ClusterRow)) -> Result<(), AbortError> {
-    let Some(stored) = tx.get::<ClusterRecord>(&())? else { return Err(AbortError::corrupt("the cluster record is missing")) };
+    let Some(stored) = tx.get::<ClusterRecord>(&())? else {
+        return Err(AbortError::corrupt("the cluster record is missing"));
+    };
     let mut row = stored.row;
     f(&mut row);
     // Cannot fail with `Taken`: the table has no unique index.

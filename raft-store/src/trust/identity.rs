@@ -209,9 +209,15 @@ mod tests {
         let chain = testing::node(&ca, 1, 3, NOW).chain().to_vec();
         let other = NodeKey::generate().unwrap();
         assert_eq!(NodeIdentity::new(other, chain.clone()).err(), Some(IdentityError::KeyMismatch));
-        assert_eq!(NodeIdentity::new(NodeKey::generate().unwrap(), vec![]).err(), Some(IdentityError::InvalidChainLength));
+        assert_eq!(
+            NodeIdentity::new(NodeKey::generate().unwrap(), vec![]).err(),
+            Some(IdentityError::InvalidChainLength)
+        );
         let long = vec![chain[0].clone(); MAX_CHAIN_LEN + 1];
-        assert_eq!(NodeIdentity::new(NodeKey::generate().unwrap(), long).err(), Some(IdentityError::InvalidChainLength));
+        assert_eq!(
+            NodeIdentity::new(NodeKey::generate().unwrap(), long).err(),
+            Some(IdentityError::InvalidChainLength)
+        );
         let authority = P256Key::from_pkcs8(ca.private_key()).unwrap();
         let nameless = NodeIdentity::new(NodeKey(authority), vec![ca.certificate().clone()]);
         assert_eq!(nameless.err(), Some(IdentityError::NoPeerIdentity));

@@ -121,7 +121,12 @@ impl JoinToken {
     #[must_use]
     pub fn generate(pin: CaPin, addresses: Vec<PeerAddress>, fill: FillRandom<'_>) -> Option<Self> {
         let is_valid_count = (1..=MAX_ADDRESSES).contains(&addresses.len());
-        is_valid_count.then(|| Self { id: TokenId(random_bytes(fill)), secret: TokenSecret::generate(fill), pin, addresses })
+        is_valid_count.then(|| Self {
+            id: TokenId(random_bytes(fill)),
+            secret: TokenSecret::generate(fill),
+            pin,
+            addresses,
+        })
     }
 
     /// Encodes the token as text. The result is a secret.
@@ -158,7 +163,8 @@ impl FromStr for JoinToken {
         let decode = |text: &str| URL_SAFE_NO_PAD.decode(text).map(Zeroizing::new).map_err(|_| ParseJoinTokenError);
         let addresses = decode(addresses)?;
         let addresses = std::str::from_utf8(&addresses).map_err(|_| ParseJoinTokenError)?;
-        let addresses = addresses.split(',').map(str::parse).collect::<Result<Vec<_>, _>>().map_err(|_| ParseJoinTokenError)?;
+        let addresses =
+            addresses.split(',').map(str::parse).collect::<Result<Vec<_>, _>>().map_err(|_| ParseJoinTokenError)?;
         if addresses.len() > MAX_ADDRESSES {
             return Err(ParseJoinTokenError);
         }

@@ -203,7 +203,10 @@ mod tests {
     #[test]
     fn bound_token_admits_only_its_address() {
         let (store, token) = store_with_token(Some(&address()));
-        assert_eq!(try_redeem(&store, &token, &"10.0.0.5:7000".parse().unwrap()), Err(JoinTokenRejection::WrongAddress));
+        assert_eq!(
+            try_redeem(&store, &token, &"10.0.0.5:7000".parse().unwrap()),
+            Err(JoinTokenRejection::WrongAddress)
+        );
         assert_eq!(try_redeem(&store, &token, &address()), Ok(()));
     }
 
@@ -213,8 +216,9 @@ mod tests {
         let token = JoinToken::generate(testing::ca(1).pin(), vec![address()], &testing::fill).unwrap();
         let (short, long) = (MIN_LIFETIME.mul_f32(0.9), MAX_LIFETIME.mul_f32(1.1));
         for lifetime in [Duration::ZERO, short, long, Duration::MAX] {
-            let created =
-                store.run(|tx| create(tx, &token, lifetime, None, JoinOptions::default()).map(TxDecision::NoWrite)).unwrap();
+            let created = store
+                .run(|tx| create(tx, &token, lifetime, None, JoinOptions::default()).map(TxDecision::NoWrite))
+                .unwrap();
             assert_eq!(created, Err(InvalidLifetimeError), "{lifetime:?}");
         }
     }

@@ -188,13 +188,18 @@ pub fn rewrap_all(
 ) -> Result<Result<Vec<(u32, WrappedKey)>, KeyringError>, AbortError> {
     let wrap = |unwrapped: UnwrappedKey| {
         let id = unwrapped.key.id();
-        wrap_key(&unwrapped.key, wrapping_key, fill).map(|wrapping| (id, wrapping)).map_err(|_| KeyringError::Damaged(id))
+        wrap_key(&unwrapped.key, wrapping_key, fill)
+            .map(|wrapping| (id, wrapping))
+            .map_err(|_| KeyringError::Damaged(id))
     };
     Ok(open(view, current)?.and_then(|keys| keys.into_iter().map(wrap).collect()))
 }
 
 /// Unwraps every data key of a view, and returns each with its state.
-pub(super) fn open(view: &View<'_>, wrapping_key: &ClusterKey) -> Result<Result<Vec<UnwrappedKey>, KeyringError>, AbortError> {
+pub(super) fn open(
+    view: &View<'_>,
+    wrapping_key: &ClusterKey,
+) -> Result<Result<Vec<UnwrappedKey>, KeyringError>, AbortError> {
     let rows = view.scan::<DataKeys>(&(), None, usize::MAX)?;
     Ok(rows.iter().map(|stored| unwrap_key(stored.key, &stored.row, wrapping_key)).collect())
 }

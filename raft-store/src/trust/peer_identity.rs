@@ -44,7 +44,8 @@ impl FromStr for PeerIdentity {
     type Err = ParsePeerIdentityError;
 
     fn from_str(text: &str) -> Result<Self, ParsePeerIdentityError> {
-        let (cluster, node) = text.strip_prefix(SCHEME).and_then(|rest| rest.split_once('/')).ok_or(ParsePeerIdentityError)?;
+        let (cluster, node) =
+            text.strip_prefix(SCHEME).and_then(|rest| rest.split_once('/')).ok_or(ParsePeerIdentityError)?;
         let identity = Self {
             cluster: cluster.parse().map_err(|_| ParsePeerIdentityError)?,
             node: NodeId(node.parse().ok().filter(|node| *node != 0).ok_or(ParsePeerIdentityError)?),

@@ -69,7 +69,12 @@ fn member_tls(ca: &ClusterCa, of: u8, node: u64) -> PeerTls {
 }
 
 /// Builds a client that trusts everything `side` trusts but presents `chain`, as a hostile client would.
-fn client_presenting(side: &PeerTls, expected: u64, chain: Vec<CertificateDer<'static>>, key: &[u8]) -> Arc<ClientConfig> {
+fn client_presenting(
+    side: &PeerTls,
+    expected: u64,
+    chain: Vec<CertificateDer<'static>>,
+    key: &[u8],
+) -> Arc<ClientConfig> {
     let mut config = Arc::unwrap_or_clone(side.client_config(NodeId(expected)).unwrap());
     let key = PrivateKeyDer::from(PrivatePkcs8KeyDer::from(key)).clone_key();
     let presented = rustls::sign::CertifiedKey::from_der(chain, key, config.crypto_provider()).unwrap();
@@ -114,7 +119,8 @@ fn members_identify_each_other_by_node_id() {
 #[test]
 fn sessions_are_never_resumed() {
     let ca = testing::ca(1);
-    let (client, server) = (member_tls(&ca, 1, 2).client_config(NodeId(1)).unwrap(), member_tls(&ca, 1, 1).server_config().unwrap());
+    let (client, server) =
+        (member_tls(&ca, 1, 2).client_config(NodeId(1)).unwrap(), member_tls(&ca, 1, 1).server_config().unwrap());
     for _ in 0..3 {
         let connected = handshake(Arc::clone(&client), Arc::clone(&server)).unwrap();
         assert_eq!(connected.client.handshake_kind(), Some(HandshakeKind::Full));
@@ -125,7 +131,8 @@ fn sessions_are_never_resumed() {
 fn client_without_a_certificate_has_no_identity() {
     let ca = testing::ca(1);
     let one = member_tls(&ca, 1, 1);
-    let connected = handshake(join_client_config(ca.pin(), &clock_at(NOW)).unwrap(), one.server_config().unwrap()).unwrap();
+    let connected =
+        handshake(join_client_config(ca.pin(), &clock_at(NOW)).unwrap(), one.server_config().unwrap()).unwrap();
     assert!(connected.server.peer_certificates().is_none());
     assert_eq!(one.peer_identity(connected.server.peer_certificates()), None);
 }
@@ -138,7 +145,10 @@ fn client_of_another_cluster_is_rejected() {
     let foreign = testing::node(&other, 2, 2, NOW);
     let side = member_tls(&ca, 1, 9);
     let client = client_presenting(&side, 1, foreign.chain().to_vec(), foreign.private_key());
-    assert_eq!(expect_rejection(handshake(client, Arc::clone(&server))), PeerCertificateError::ForeignCluster(foreign.name()));
+    assert_eq!(
+        expect_rejection(handshake(client, Arc::clone(&server))),
+        PeerCertificateError::ForeignCluster(foreign.name())
+    );
     // Claiming this cluster's ID under the other CA does not help either.
     let forged = testing::node(&other, 1, 2, NOW);
     let client = client_presenting(&side, 1, forged.chain().to_vec(), forged.private_key());
@@ -179,7 +189,10 @@ fn self_signed_certificates_and_public_cas_are_rejected_on_both_sides() {
     let (one, two) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
     let (chain, key) = self_signed(1, 2);
     let client = client_presenting(&two, 1, chain, &key);
-    assert_eq!(expect_certificate_error(handshake(client, one.server_config().unwrap())), CertificateError::UnknownIssuer);
+    assert_eq!(
+        expect_certificate_error(handshake(client, one.server_config().unwrap())),
+        CertificateError::UnknownIssuer
+    );
 
     let (chain, key) = self_signed(1, 1);
     let server = ServerConfig::builder_with_provider(peer_tls::crypto_provider())
@@ -189,8 +202,14 @@ fn self_signed_certificates_and_public_cas_are_rejected_on_both_sides() {
         .with_single_cert(chain, PrivatePkcs8KeyDer::from(key).into())
         .unwrap();
     let server = Arc::new(server);
-    assert_eq!(expect_certificate_error(handshake(two.client_config(NodeId(1)).unwrap(), Arc::clone(&server))), CertificateError::UnknownIssuer);
-    assert_eq!(expect_rejection(handshake(join_client_config(ca.pin(), &clock_at(NOW)).unwrap(), server)), PeerCertificateError::PinMismatch);
+    assert_eq!(
+        expect_certificate_error(handshake(two.client_config(NodeId(1)).unwrap(), Arc::clone(&server))),
+        CertificateError::UnknownIssuer
+    );
+    assert_eq!(
+        expect_rejection(handshake(join_client_config(ca.pin(), &clock_at(NOW)).unwrap(), server)),
+        PeerCertificateError::PinMismatch
+    );
 }
 
 #[test]
@@ -227,14 +246,18 @@ fn expired_and_not_yet_valid_certificates_are_rejected_on_both_sides() {
     ] {
         let side = |node: u64, clock: Timestamp| {
             let identity = testing::node(&ca, 1, node, NOW);
-            PeerTls::new(testing::cluster(1), std::slice::from_ref(ca.certificate()), &identity, clock_at(clock)).unwrap()
+            PeerTls::new(testing::cluster(1), std::slice::from_ref(ca.certificate()), &identity, clock_at(clock))
+                .unwrap()
         };
         // First the client's clock is at that time, then the server's.
-        let client_sees = handshake(side(2, now).client_config(NodeId(1)).unwrap(), side(1, NOW).server_config().unwrap());
+        let client_sees =
+            handshake(side(2, now).client_config(NodeId(1)).unwrap(), side(1, NOW).server_config().unwrap());
         assert_eq!(client_sees.is_ok(), connected, "client at {now}");
-        let server_sees = handshake(side(2, NOW).client_config(NodeId(1)).unwrap(), side(1, now).server_config().unwrap());
+        let server_sees =
+            handshake(side(2, NOW).client_config(NodeId(1)).unwrap(), side(1, now).server_config().unwrap());
         assert_eq!(server_sees.is_ok(), connected, "server at {now}");
-        let joins = handshake(join_client_config(ca.pin(), &clock_at(now)).unwrap(), side(1, NOW).server_config().unwrap());
+        let joins =
+            handshake(join_client_config(ca.pin(), &clock_at(now)).unwrap(), side(1, NOW).server_config().unwrap());
         assert_eq!(joins.is_ok(), connected, "joining at {now}");
     }
 }
@@ -277,7 +300,9 @@ fn a_renewed_certificate_is_presented_without_restart() {
 #[test]
 fn joining_accepts_only_the_pinned_ca() {
     let (ca, other) = (testing::ca(1), testing::ca(2));
-    let join = |pin: CaPin, server: &PeerTls| handshake(join_client_config(pin, &clock_at(NOW)).unwrap(), server.server_config().unwrap());
+    let join = |pin: CaPin, server: &PeerTls| {
+        handshake(join_client_config(pin, &clock_at(NOW)).unwrap(), server.server_config().unwrap())
+    };
     assert!(join(ca.pin(), &member_tls(&ca, 1, 1)).is_ok());
     assert_eq!(expect_rejection(join(ca.pin(), &member_tls(&other, 2, 1))), PeerCertificateError::PinMismatch);
     assert_eq!(expect_rejection(join(CaPin([0; 32]), &member_tls(&ca, 1, 1))), PeerCertificateError::PinMismatch);
@@ -303,7 +328,10 @@ fn long_chains_are_rejected_without_being_parsed() {
     let mut chain = identity.chain().to_vec();
     chain.resize(50, ca.certificate().clone());
     let client = client_presenting(&member_tls(&ca, 1, 9), 1, chain, identity.private_key());
-    assert_eq!(expect_rejection(handshake(client, member_tls(&ca, 1, 1).server_config().unwrap())), PeerCertificateError::LongChain);
+    assert_eq!(
+        expect_rejection(handshake(client, member_tls(&ca, 1, 1).server_config().unwrap())),
+        PeerCertificateError::LongChain
+    );
 }
 
 #[test]
@@ -329,7 +357,8 @@ fn both_cas_are_trusted_during_a_rotation_and_only_the_new_one_after() {
     let of = |ca: &ClusterCa, node| testing::node(ca, 1, node, NOW);
     let both = [new.certificate().clone(), old.certificate().clone()];
     let (one, two) = (member_tls(&old, 1, 1), member_tls(&old, 1, 2));
-    let meet = |one: &PeerTls, two: &PeerTls| handshake(two.client_config(NodeId(1)).unwrap(), one.server_config().unwrap());
+    let meet =
+        |one: &PeerTls, two: &PeerTls| handshake(two.client_config(NodeId(1)).unwrap(), one.server_config().unwrap());
     let connected = meet(&one, &two).unwrap();
     let presented = connected.server.peer_certificates().unwrap().to_vec();
 

@@ -152,7 +152,10 @@ mod tests {
         for mode in [0o644, 0o640, 0o604, 0o620, 0o601] {
             write(&path, b"key").unwrap();
             fs::set_permissions(&path, fs::Permissions::from_mode(mode)).unwrap();
-            assert!(matches!(read(&path), Err(KeyFileError::InsecureMode { mode: found, .. }) if found == mode), "{mode:o}");
+            assert!(
+                matches!(read(&path), Err(KeyFileError::InsecureMode { mode: found, .. }) if found == mode),
+                "{mode:o}"
+            );
         }
         fs::set_permissions(&path, fs::Permissions::from_mode(0o400)).unwrap();
         assert!(read(&path).unwrap().is_some());

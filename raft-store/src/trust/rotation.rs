@@ -143,7 +143,8 @@ fn has_confirmed(row: &RotationRow, target: RotationTarget, confirmed: &Confirma
     match target {
         RotationTarget::ClusterKey => confirmed.cluster_key == row.cluster_key,
         RotationTarget::Ca => {
-            let pin = CaPin::from_certificate(&CertificateDer::from(row.ca_certificate.as_slice())).map(|pin| pin.0.to_vec());
+            let pin =
+                CaPin::from_certificate(&CertificateDer::from(row.ca_certificate.as_slice())).map(|pin| pin.0.to_vec());
             let Some(pin) = pin else { return false };
             if row.is_issuing { confirmed.issuer_pin == pin } else { confirmed.trusted_pins.contains(&pin) }
         }
@@ -154,7 +155,12 @@ fn has_confirmed(row: &RotationRow, target: RotationTarget, confirmed: &Confirma
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
-pub fn pending_nodes(read: &impl Read, target: RotationTarget, row: &RotationRow, nodes: &[u64]) -> Result<Vec<u64>, AbortError> {
+pub fn pending_nodes(
+    read: &impl Read,
+    target: RotationTarget,
+    row: &RotationRow,
+    nodes: &[u64],
+) -> Result<Vec<u64>, AbortError> {
     let mut out = Vec::new();
     for node in nodes.iter().filter(|node| !row.skipped_nodes.contains(node)) {
         if !has_confirmed(row, target, &load_confirmation(read, *node)?) {
@@ -217,19 +223,31 @@ fn put_rotation(tx: &mut Tx<'_>, target: RotationTarget, row: RotationRow) -> Re
 /// # Errors
 /// Inner error: [`RotationInProgressError`]; nothing is written then. Outer error: an [`AbortError`] when the node is sealed, which the
 /// caller must propagate.
-pub fn begin_ca_rotation(tx: &mut Tx<'_>, next_ca: &ClusterCa) -> Result<Result<(), RotationInProgressError>, AbortError> {
+pub fn begin_ca_rotation(
+    tx: &mut Tx<'_>,
+    next_ca: &ClusterCa,
+) -> Result<Result<(), RotationInProgressError>, AbortError> {
     // A new CA that does not issue certificates yet is abandoned in favour of this one.
     if find_in_progress(tx, RotationTarget::Ca)?.is_some_and(|row| row.is_issuing) {
         return Ok(Err(RotationInProgressError));
     }
     let SealedValue(ca_key_sealed) = tx.seal::<Rotations>(&RotationTarget::Ca.key(), next_ca.private_key())?;
     let started_ms = tx.now().0;
-    let row =
-        RotationRow { ca_certificate: next_ca.certificate().to_vec(), ca_key_sealed, started_ms, ..RotationRow::default() };
+    let row = RotationRow {
+        ca_certificate: next_ca.certificate().to_vec(),
+        ca_key_sealed,
+        started_ms,
+        ..RotationRow::default()
+    };
     put_rotation(tx, RotationTarget::Ca, row)?;
     tx.touch::<JoinTokensNotBefore>(&());
     cluster_record::reset_custody(tx)?;
-    events::record(tx, events::ROTATION_STARTED, RotationTarget::Ca.name().to_owned(), format!("ca_pin={}", next_ca.pin()));
+    events::record(
+        tx,
+        events::ROTATION_STARTED,
+        RotationTarget::Ca.name().to_owned(),
+        format!("ca_pin={}", next_ca.pin()),
+    );
     Ok(Ok(()))
 }
 
@@ -255,7 +273,11 @@ pub fn begin_key_rotation(
         })?;
     }
     let started_ms = tx.now().0;
-    put_rotation(tx, RotationTarget::ClusterKey, RotationRow { cluster_key: key.0.to_vec(), holder, started_ms, ..RotationRow::default() })?;
+    put_rotation(
+        tx,
+        RotationTarget::ClusterKey,
+        RotationRow { cluster_key: key.0.to_vec(), holder, started_ms, ..RotationRow::default() },
+    )?;
     cluster_record::reset_custody(tx)?;
     events::record(tx, events::ROTATION_STARTED, RotationTarget::ClusterKey.name().to_owned(), format!("key={key}"));
     Ok(())
@@ -303,7 +325,12 @@ pub fn advance_ca_rotation(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<bool, Abort
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
-pub fn finish_key_rotation(tx: &mut Tx<'_>, nodes: &[u64], data_key: u32, wrapping: &WrappedKey) -> Result<bool, AbortError> {
+pub fn finish_key_rotation(
+    tx: &mut Tx<'_>,
+    nodes: &[u64],
+    data_key: u32,
+    wrapping: &WrappedKey,
+) -> Result<bool, AbortError> {
     let Some(row) = find_in_progress(tx, RotationTarget::ClusterKey)? else { return Ok(false) };
     let is_rotating_ca = find_in_progress(tx, RotationTarget::Ca)?.is_some();
     if is_rotating_ca

@@ -92,8 +92,9 @@ impl KeyringSealer {
     }
 
     fn load_keyring(&self, key: &ClusterKey, view: &View<'_>) -> Result<Result<(), KeyringError>, AbortError> {
-        let ring = keyring::open(view, key)?
-            .and_then(|keys| OpenKeyring::from_keys(view.revision(), keys.iter().map(|opened| (&opened.key, opened.is_active))));
+        let ring = keyring::open(view, key)?.and_then(|keys| {
+            OpenKeyring::from_keys(view.revision(), keys.iter().map(|opened| (&opened.key, opened.is_active)))
+        });
         Ok(ring.map(|ring| {
             let ring = Arc::new(ring);
             self.ring.rcu(|current| match current {

@@ -86,7 +86,9 @@ pub(super) fn is_issued_by(
     roots: &RootCertStore,
     algorithms: &[&dyn SignatureVerificationAlgorithm],
 ) -> bool {
-    let (Ok(parsed), Some((not_before, _))) = (ParsedCertificate::try_from(leaf), x509::validity(leaf)) else { return false };
+    let (Ok(parsed), Some((not_before, _))) = (ParsedCertificate::try_from(leaf), x509::validity(leaf)) else {
+        return false;
+    };
     let at = UnixTime::since_unix_epoch(Duration::from_millis(not_before.0));
     verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, at, algorithms).is_ok()
 }
@@ -261,7 +263,11 @@ impl ClientCertVerifier for MemberClientVerifier {
         check_same_cluster(end_entity, self.cluster)?;
         let verified = self.chain_verifier.verify_client_cert(end_entity, intermediates, now)?;
         let found = read_peer_identity(end_entity)?;
-        if found.cluster == self.cluster { Ok(verified) } else { Err(PeerCertificateError::ForeignCluster(found).into()) }
+        if found.cluster == self.cluster {
+            Ok(verified)
+        } else {
+            Err(PeerCertificateError::ForeignCluster(found).into())
+        }
     }
 
     fn verify_tls12_signature(

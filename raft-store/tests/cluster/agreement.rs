@@ -7,10 +7,10 @@ use std::path::Path;
 
 use raft_store_core::agreement::{AgreementOutcome, ReplicaVerdict, evaluate_replica};
 use raft_store_core::cluster::ClusterControl;
-use raft_store_core::{Freshness, Key, NodeId, StoreRequest, Revision, Table, TxDecision, layout};
+use raft_store_core::{Freshness, Key, NodeId, Revision, StoreRequest, Table, TxDecision, layout};
 use rocksdb::{BottommostLevelCompaction, CompactOptions, DBWithThreadMode, MultiThreaded, Options};
 
-use crate::fixture::{TestMember, Items, get, insert, wait_for_leader, new_item, start_cluster, wait_until};
+use crate::fixture::{Items, TestMember, get, insert, new_item, start_cluster, wait_for_leader, wait_until};
 
 type Db = DBWithThreadMode<MultiThreaded>;
 const STATE_FAMILY: &str = "data.1";
@@ -106,7 +106,11 @@ async fn make_leader(members: &[TestMember], expected: usize) {
     let to = control(&members[expected]).status().node;
     wait_until("a leader is known", || members.iter().all(|member| control(member).status().leader.is_some())).await;
     for _ in 0..20 {
-        if control(&members[wait_for_leader(members).await]).transfer_leadership(&StoreRequest::new("test"), Some(to)).await.is_ok() {
+        if control(&members[wait_for_leader(members).await])
+            .transfer_leadership(&StoreRequest::new("test"), Some(to))
+            .await
+            .is_ok()
+        {
             break;
         }
         tokio::time::sleep(std::time::Duration::from_millis(200)).await;
@@ -154,7 +158,10 @@ async fn altered_replica_is_quarantined_even_after_a_restart() {
         assert_eq!(evaluate_replica(asked, &round.participants), expected, "{:?}", asked.node);
     }
     wait_until("it leaves", || is_quarantined(&members[altered])).await;
-    assert!(get(&members[altered].store(), Freshness::Local, 2).await.is_err(), "what it has is wrong: it says nothing");
+    assert!(
+        get(&members[altered].store(), Freshness::Local, 2).await.is_err(),
+        "what it has is wrong: it says nothing"
+    );
     for (at, member) in members.iter().enumerate().filter(|(at, _)| *at != altered) {
         assert!(!is_quarantined(member));
         assert_eq!(get(&member.store(), Freshness::Linearizable, 2).await.unwrap(), Some(new_item(2)), "{at}");

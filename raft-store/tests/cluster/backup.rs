@@ -1,13 +1,16 @@
 //! Tests copies of the state and the log, and clusters restored from them.
 
 use raft_store::RecoveryBundle;
-use raft_store::backup::{BackupSource, BackupLogRetention};
+use raft_store::backup::{BackupLogRetention, BackupSource};
 use raft_store::recovery::restore::{RestoreError, RestoreOutcome, RestoreSession, RestoreStateKind};
 use raft_store::recovery::{RebuiltState, RecoveryStep, ReplayLimit};
 use raft_store_core::cluster::OTHER_CLUSTER;
 use raft_store_core::{AbortError, Freshness, StoreRequest, View};
 
-use super::fixture::{TestMember, join_member, init_member_with_bundle, get, insert, test_options, new_item, start_cluster_with_bundle, wait_until};
+use super::fixture::{
+    TestMember, get, init_member_with_bundle, insert, join_member, new_item, start_cluster_with_bundle, test_options,
+    wait_until,
+};
 
 /// The contents of a backup target, unencrypted.
 struct BackupCopy {
@@ -58,7 +61,12 @@ fn no_steps(_: &View<'_>) -> Result<Vec<RecoveryStep<'static>>, AbortError> {
     Ok(Vec::new())
 }
 
-fn restore(to: &TestMember, copies: &BackupCopy, until: ReplayLimit, bundle: &RecoveryBundle) -> Result<RestoreOutcome, RestoreError> {
+fn restore(
+    to: &TestMember,
+    copies: &BackupCopy,
+    until: ReplayLimit,
+    bundle: &RecoveryBundle,
+) -> Result<RestoreOutcome, RestoreError> {
     let session = RestoreSession::begin(to.options.clone())?;
     let mut point = copies.load(&session);
     copies.replay(&mut point, until);
@@ -74,7 +82,8 @@ fn restore(to: &TestMember, copies: &BackupCopy, until: ReplayLimit, bundle: &Re
 async fn wait_until_applied(members: &[TestMember]) {
     get(&members[0].store(), Freshness::Linearizable, 1).await.unwrap();
     let target_index = members[0].node().state_digest().unwrap().0.0;
-    wait_until("all have applied it", || members.iter().all(|m| m.node().control().status().applied >= target_index)).await;
+    wait_until("all have applied it", || members.iter().all(|m| m.node().control().status().applied >= target_index))
+        .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

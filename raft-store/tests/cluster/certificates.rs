@@ -9,7 +9,9 @@ use raft_store::trust::{NodeIdentity, NodeKey, PeerIdentity};
 use raft_store::{RecoveryBundle, StartError};
 use raft_store_core::{Freshness, Timestamp};
 
-use crate::fixture::{TestMember, get, insert, wait_for_leader, new_item, start_cluster, start_cluster_with_bundle, wait_until};
+use crate::fixture::{
+    TestMember, get, insert, new_item, start_cluster, start_cluster_with_bundle, wait_for_leader, wait_until,
+};
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 /// Long enough for three nodes to form a cluster, and short enough to wait for the expiry.

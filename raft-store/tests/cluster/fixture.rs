@@ -9,8 +9,8 @@ use prost::Message;
 use raft_store::{CompactionPolicy, Node, NodeOptions, RecoveryBundle, Watermarks};
 use raft_store_core::cluster::JoinOptions;
 use raft_store_core::{
-    AbortError, Freshness, Index, IndexId, Read, StoreRequest, RecordSet, SetId, Store, StoreError, Table, TableId, SetAccessPath, Timestamp,
-    TxDecision, UniqueIndex,
+    AbortError, Freshness, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, Store, StoreError, StoreRequest,
+    Table, TableId, Timestamp, TxDecision, UniqueIndex,
 };
 use tempfile::TempDir;
 
@@ -159,9 +159,14 @@ pub(crate) async fn join_member(existing: &TestMember, configure: impl Fn(&mut N
     join_member_as(existing, JoinOptions::default(), configure).await
 }
 
-pub(crate) async fn join_member_as(existing: &TestMember, join_options: JoinOptions, configure: impl Fn(&mut NodeOptions)) -> TestMember {
+pub(crate) async fn join_member_as(
+    existing: &TestMember,
+    join_options: JoinOptions,
+    configure: impl Fn(&mut NodeOptions),
+) -> TestMember {
     let control = existing.node.as_ref().unwrap().control();
-    let token = control.create_join_token(&StoreRequest::new("test"), Duration::from_secs(60), join_options).await.unwrap();
+    let token =
+        control.create_join_token(&StoreRequest::new("test"), Duration::from_secs(60), join_options).await.unwrap();
     let dir = tempfile::tempdir().unwrap();
     let port = free_port();
     let mut options = test_options(dir.path(), port);
@@ -176,7 +181,9 @@ pub(crate) async fn start_cluster(configure: impl Fn(&mut NodeOptions)) -> Vec<T
 }
 
 /// Starts a cluster of three voters, and also returns the recovery bundle.
-pub(crate) async fn start_cluster_with_bundle(configure: impl Fn(&mut NodeOptions)) -> (Vec<TestMember>, RecoveryBundle) {
+pub(crate) async fn start_cluster_with_bundle(
+    configure: impl Fn(&mut NodeOptions),
+) -> (Vec<TestMember>, RecoveryBundle) {
     let (one, bundle) = init_member_with_bundle(&configure).await;
     let two = join_member(&one, &configure).await;
     let three = join_member(&one, &configure).await;
@@ -232,7 +239,9 @@ pub(crate) async fn insert(store: &Store, id: u64, row: Item) -> Result<bool, St
 
 pub(crate) async fn get(store: &Store, freshness: Freshness, id: u64) -> Result<Option<Item>, StoreError> {
     let response = store
-        .view(&StoreRequest::new("test"), freshness, |view| Ok::<_, AbortError>(view.get::<Items>(&id)?.map(|stored| stored.row)))
+        .view(&StoreRequest::new("test"), freshness, |view| {
+            Ok::<_, AbortError>(view.get::<Items>(&id)?.map(|stored| stored.row))
+        })
         .await?;
     Ok(response.value)
 }

@@ -10,13 +10,13 @@
     reason = "tests"
 )]
 
+mod address_change;
 mod agreement;
-mod mass_expiry;
 mod backup;
 mod certificates;
-mod slow_links;
+mod fixture;
+mod mass_expiry;
 mod members;
-mod address_change;
 mod peers;
 #[path = "../../../tests/src/ports.rs"]
 mod ports;
@@ -25,7 +25,7 @@ mod relay;
 mod removal;
 mod rotation;
 mod serialisable;
-mod snapshots;
 mod shutdown;
+mod slow_links;
+mod snapshots;
 mod upgrade;
-mod fixture;

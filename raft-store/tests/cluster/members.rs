@@ -2,8 +2,10 @@
 
 use std::time::{Duration, Instant};
 
-use crate::fixture::{Item, Items, join_member, init_member, get, insert, wait_for_leader, new_item, start_cluster, wait_until};
-use raft_store_core::{Freshness, Read, StoreRequest, StoreError, TxDecision};
+use crate::fixture::{
+    Item, Items, get, init_member, insert, join_member, new_item, start_cluster, wait_for_leader, wait_until,
+};
+use raft_store_core::{Freshness, Read, StoreError, StoreRequest, TxDecision};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_write_at_any_member_is_read_at_every_other() {
@@ -281,8 +283,7 @@ async fn an_expired_record_is_absent_and_then_swept() {
         });
         let expires_ms = written.await.unwrap().value;
         loop {
-            let read =
-                store.view(&request, Freshness::Linearizable, |view| Ok((view.now().0, view.get::<Items>(&1)?)));
+            let read = store.view(&request, Freshness::Linearizable, |view| Ok((view.now().0, view.get::<Items>(&1)?)));
             let (now, found) = read.await.unwrap().value;
             assert_eq!(found.is_some(), now < expires_ms, "at {now}, expiring at {expires_ms}");
             if found.is_none() {
@@ -322,8 +323,10 @@ async fn linearizable_read_does_not_wait_for_the_flush_of_a_write() {
         members[follower].start().await;
     }
     let follower = members[(leader + 1) % 3].store();
-    wait_until("the followers are back", || members.iter().all(|member| member.node().control().status().leader.is_some()))
-        .await;
+    wait_until("the followers are back", || {
+        members.iter().all(|member| member.node().control().status().leader.is_some())
+    })
+    .await;
     while get(&follower, Freshness::Linearizable, 1).await.is_err() {}
 
     let store = members[leader].store();

@@ -20,7 +20,7 @@ use tokio_stream::StreamExt as _;
 use tonic::Code;
 use tonic::transport::{Channel, Endpoint, Uri};
 
-use crate::fixture::{TestMember, Items, get, insert, wait_for_leader, new_item, start_cluster, wait_until};
+use crate::fixture::{Items, TestMember, get, insert, new_item, start_cluster, wait_for_leader, wait_until};
 
 /// Connects to `to` with the certificate in the data directory of `from`.
 async fn connect_peer(from: &TestMember, to: &TestMember) -> PeerClient<Channel> {
@@ -93,7 +93,11 @@ fn insert_entry(member: &TestMember, attempt: u8, id: u64) -> wire::TxEntry {
 
 /// Sends the proposals in order, and returns the rejections. Waits for the given time for the first rejection, and
 /// briefly for each further one.
-async fn collect_rejections(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>, mut wait: Duration) -> Vec<RefusalKind> {
+async fn collect_rejections(
+    client: &mut PeerClient<Channel>,
+    proposals: Vec<Proposal>,
+    mut wait: Duration,
+) -> Vec<RefusalKind> {
     let batch = ProposeBatch { proposals };
     let stream = tokio_stream::iter([batch]).chain(tokio_stream::pending());
     let responses = client.propose(stream).await.unwrap().into_inner();
@@ -348,7 +352,8 @@ async fn certificate_of_a_removed_member_is_rejected() {
     let id = node_id(&members[gone]);
     let mut before = connect_peer(&members[gone], &members[leader]).await;
     let (asks, asked) = tokio::sync::mpsc::channel(1);
-    let mut responses = before.read_index(tokio_stream::wrappers::ReceiverStream::new(asked)).await.unwrap().into_inner();
+    let mut responses =
+        before.read_index(tokio_stream::wrappers::ReceiverStream::new(asked)).await.unwrap().into_inner();
     for _ in 0..2 {
         asks.send(ReadIndexRequest {}).await.unwrap();
         assert!(responses.message().await.unwrap().is_some());
@@ -365,7 +370,11 @@ async fn certificate_of_a_removed_member_is_rejected() {
         assert_eq!(error_code(client.read_index(tokio_stream::pending()).await), Code::PermissionDenied);
         assert_eq!(error_code(client.append(tokio_stream::pending()).await), Code::PermissionDenied);
     }
-    assert_eq!(error_code(before.read_index(tokio_stream::pending()).await), Code::PermissionDenied, "an open connection");
+    assert_eq!(
+        error_code(before.read_index(tokio_stream::pending()).await),
+        Code::PermissionDenied,
+        "an open connection"
+    );
     asks.send(ReadIndexRequest {}).await.unwrap();
     let rejections = responses.message().await.map(|_| ());
     assert!(matches!(error_code(rejections), Code::PermissionDenied | Code::Unavailable), "an open stream");
@@ -414,7 +423,10 @@ async fn anonymous_callers_may_only_join_and_cannot_lock_members_out() {
     assert_eq!(error_code(client.vote(VoteRequest::default()).await), Code::Unauthenticated);
     assert_eq!(error_code(client.append(tokio_stream::pending()).await), Code::Unauthenticated);
     assert_eq!(error_code(client.propose(tokio_stream::pending()).await), Code::Unauthenticated);
-    assert_eq!(error_code(client.snapshot(tokio_stream::iter([SnapshotChunk::default()])).await), Code::Unauthenticated);
+    assert_eq!(
+        error_code(client.snapshot(tokio_stream::iter([SnapshotChunk::default()])).await),
+        Code::Unauthenticated
+    );
     assert_eq!(error_code(client.join(JoinRequest::default()).await), Code::PermissionDenied);
 
     // Older connections are evicted for newer ones: eighty can connect, but only a few stay open.

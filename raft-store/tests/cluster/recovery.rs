@@ -6,7 +6,9 @@ use std::path::Path;
 use raft_store::recovery::{RecoveryError, RecoveryStep, SurvivorReport, recover, survey};
 use raft_store_core::{AbortError, Freshness, StoreRequest, View};
 
-use crate::fixture::{TestMember, Items, join_member, get, insert, wait_for_leader, new_item, start_cluster, wait_until};
+use crate::fixture::{
+    Items, TestMember, get, insert, join_member, new_item, start_cluster, wait_for_leader, wait_until,
+};
 
 /// The revisions of the second incarnation start here.
 const SECOND_INCARNATION: u64 = 1 << 44;
@@ -66,7 +68,8 @@ async fn survivor_starts_a_new_incarnation_and_old_members_stay_out() {
     for id in (1..20).chain([99]) {
         assert_eq!(get(&one, Freshness::Linearizable, id).await.unwrap(), Some(new_item(id)));
     }
-    let done = one.view(&StoreRequest::new("test"), Freshness::Linearizable, |_| Ok::<_, AbortError>(())).await.unwrap();
+    let done =
+        one.view(&StoreRequest::new("test"), Freshness::Linearizable, |_| Ok::<_, AbortError>(())).await.unwrap();
     assert!(done.revision.0 > SECOND_INCARNATION);
     let status = members[0].node().control().status();
     assert!(status.cluster_id != old && status.trust.incarnation == 1 && !status.custody_confirmed);

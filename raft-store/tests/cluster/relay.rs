@@ -75,7 +75,11 @@ async fn serve(listener: TcpListener, target: SocketAddr, conditions: watch::Rec
     }
 }
 
-async fn forward(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin, conditions: watch::Receiver<LinkConditions>) {
+async fn forward(
+    mut from: impl AsyncRead + Unpin,
+    mut to: impl AsyncWrite + Unpin,
+    conditions: watch::Receiver<LinkConditions>,
+) {
     let (bandwidth_conditions, final_conditions) = (conditions.clone(), conditions.clone());
     let (pieces, mut due) = mpsc::unbounded_channel::<(Instant, Vec<u8>)>();
     let read = async move {

@@ -5,7 +5,10 @@ use std::time::{Duration, Instant};
 use raft_store_core::cluster::{ClusterError, JoinOptions};
 use raft_store_core::{Freshness, NodeId, StoreRequest};
 
-use crate::fixture::{TestMember, join_member, init_member, get, insert, wait_for_leader, test_options, new_item, start_cluster, wait_until};
+use crate::fixture::{
+    TestMember, get, init_member, insert, join_member, new_item, start_cluster, test_options, wait_for_leader,
+    wait_until,
+};
 
 fn node_id(member: &TestMember) -> NodeId {
     member.node().control().status().node
@@ -109,8 +112,10 @@ async fn removal_without_a_quorum_fails_immediately() {
 async fn admitted_node_that_never_started_is_harmless_and_can_be_removed() {
     let mut one = init_member(|_| {}).await;
     let control = one.node().control();
-    let token =
-        control.create_join_token(&StoreRequest::new("test"), Duration::from_secs(60), JoinOptions::default()).await.unwrap();
+    let token = control
+        .create_join_token(&StoreRequest::new("test"), Duration::from_secs(60), JoinOptions::default())
+        .await
+        .unwrap();
     // The node cannot listen on its address, so it is admitted but then fails to start.
     let dir = tempfile::tempdir().unwrap();
     let busy_port = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
@@ -128,8 +133,10 @@ async fn admitted_node_that_never_started_is_harmless_and_can_be_removed() {
     remove(&one, node_id(&two)).await.unwrap();
     two.stop().await;
 
-    let token =
-        control.create_join_token(&StoreRequest::new("test"), Duration::from_secs(60), JoinOptions::default()).await.unwrap();
+    let token = control
+        .create_join_token(&StoreRequest::new("test"), Duration::from_secs(60), JoinOptions::default())
+        .await
+        .unwrap();
     let dir = tempfile::tempdir().unwrap();
     let busy_port = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let ghost = test_options(dir.path(), busy_port.local_addr().unwrap().port());

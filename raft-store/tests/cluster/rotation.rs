@@ -8,10 +8,12 @@ use raft_store::proto::HelloRequest;
 use raft_store::trust::ca::{CertificateRequest, NODE_LIFETIME_MS};
 use raft_store::trust::{CaPin, ClusterKey, NodeIdentity, NodeKey, PeerIdentity, RecoveryBundle};
 use raft_store_core::cluster::{ClusterControl, JoinOptions};
-use raft_store_core::{Freshness, NodeId, StoreRequest, Store, Timestamp};
+use raft_store_core::{Freshness, NodeId, Store, StoreRequest, Timestamp};
 
+use crate::fixture::{
+    TestMember, get, insert, new_item, start_cluster_with_bundle, test_options, wait_for_leader, wait_until,
+};
 use crate::peers::connect_peer_as;
-use crate::fixture::{TestMember, get, insert, wait_for_leader, test_options, new_item, start_cluster_with_bundle, wait_until};
 
 fn control(member: &TestMember) -> Arc<dyn ClusterControl> {
     member.node().control()
@@ -137,7 +139,10 @@ async fn both_rotate_under_load_and_no_write_fails() {
     let abandoned = rotate_key(&members[1]).await;
     let last = rotate_key(&members[2]).await;
     let earlier: Vec<_> = last.earlier_keys.iter().map(ClusterKey::id).collect();
-    assert!([&first, &third, &abandoned].iter().all(|bundle| earlier.contains(&bundle.cluster_key.id())), "{earlier:?}");
+    assert!(
+        [&first, &third, &abandoned].iter().all(|bundle| earlier.contains(&bundle.cluster_key.id())),
+        "{earlier:?}"
+    );
     stop_all(&mut members).await;
 }
 
@@ -191,7 +196,8 @@ async fn node_left_behind_is_locked_out_and_the_rotation_continues() {
     tokio::time::sleep(Duration::from_millis(3_500)).await;
     let control = control(&members[up]);
     assert_eq!(control.finish_rotation(&StoreRequest::new("test")).await.unwrap(), [id]);
-    wait_until("it has ended", || pending_nodes(&members[up]).is_empty() && pending_nodes(&members[leader]).is_empty()).await;
+    wait_until("it has ended", || pending_nodes(&members[up]).is_empty() && pending_nodes(&members[leader]).is_empty())
+        .await;
     members[down].start().await;
     assert!(insert(&members[leader].store(), 1, new_item(1)).await.unwrap());
     assert!(get(&members[down].store(), Freshness::Linearizable, 1).await.is_err());

@@ -10,9 +10,11 @@ use parking_lot::Mutex;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
-use raft_store_core::{AuditChain, EncodedEvent, Freshness, Read, StoreRequest, Store, StoreError, TxDecision};
+use raft_store_core::{AuditChain, EncodedEvent, Freshness, Read, Store, StoreError, StoreRequest, TxDecision};
 
-use crate::fixture::{TestMember, ItemsOfOwner, Item, Items, get, insert, wait_for_leader, new_item, start_cluster, wait_until};
+use crate::fixture::{
+    Item, Items, ItemsOfOwner, TestMember, get, insert, new_item, start_cluster, wait_for_leader, wait_until,
+};
 
 /// The two accounts between which money is transferred.
 const ACCOUNTS: [u64; 2] = [1, 2];
@@ -221,8 +223,10 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
         drop(members[leader].node().control().transfer_leadership(&StoreRequest::new("test"), None).await);
         progress(80).await;
         // The first round stops the leader, and the others stop a follower.
-        wait_until("somebody leads", || members.iter().any(|member| member.node().control().status().state == "leader"))
-            .await;
+        wait_until("somebody leads", || {
+            members.iter().any(|member| member.node().control().status().state == "leader")
+        })
+        .await;
         let gone = (wait_for_leader(&members).await + round) % 3;
         *stores[gone].lock() = None;
         members[gone].stop().await;

@@ -12,7 +12,9 @@ use tokio::sync::Notify;
 use tokio::task::block_in_place;
 use tokio::time::timeout;
 
-use crate::fixture::{TestMember, join_member, init_member, free_port, get, insert, test_options, new_item, wait_until};
+use crate::fixture::{
+    TestMember, free_port, get, init_member, insert, join_member, new_item, test_options, wait_until,
+};
 
 /// Turns a hang into a failure that names the step.
 const TIME_LIMIT: Duration = Duration::from_secs(60);

@@ -7,9 +7,12 @@ use raft_store::NodeOptions;
 use raft_store_core::health::ClusterCondition;
 use raft_store_core::{Freshness, StoreRequest, TxDecision};
 
+use crate::fixture::{
+    Item, Items, TestMember, get, init_member, insert, join_member, new_item, start_cluster, wait_for_leader,
+    wait_until,
+};
 use crate::relay::{Relay, start_relayed_cluster};
 use crate::snapshots::write_until_purged;
-use crate::fixture::{TestMember, Item, Items, join_member, init_member, get, insert, wait_for_leader, new_item, start_cluster, wait_until};
 
 /// The one-way latency between two sites.
 const ONE_WAY_DELAY: Duration = Duration::from_millis(50);
@@ -119,7 +122,8 @@ async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() 
     });
     wait_until("the log is purged", || one.node().control().status().purged > 30).await;
     let (mut two, _relay) = join_over_slow_link(&one, JOIN_LINK_RATE).await;
-    wait_until("it votes", || one.node().control().status().members.iter().filter(|member| member.voter).count() == 2).await;
+    wait_until("it votes", || one.node().control().status().members.iter().filter(|member| member.voter).count() == 2)
+        .await;
     writes.abort();
     two.stop().await;
     one.stop().await;
@@ -173,7 +177,8 @@ async fn unreachable_leader_transfers_leadership() {
     let (members, relays) = start_relayed_cluster().await;
     let leader = wait_for_leader(&members).await;
     relays[leader].set_closed(true);
-    let others: Vec<&TestMember> = members.iter().enumerate().filter(|(at, _)| *at != leader).map(|(_, it)| it).collect();
+    let others: Vec<&TestMember> =
+        members.iter().enumerate().filter(|(at, _)| *at != leader).map(|(_, it)| it).collect();
     let old = members[leader].node().control().status().node;
     wait_until("another leads, and its predecessor knows", || {
         members.iter().all(|member| member.node().control().status().leader.is_some_and(|leads| leads != old))
@@ -182,7 +187,8 @@ async fn unreachable_leader_transfers_leadership() {
     // They keep receiving the leader's calls, and report that it does not respond to theirs.
     for member in &others {
         let status = || member.node().control().status();
-        wait_until("its silence is told", || status().members.iter().any(|it| it.id == old && it.missed_calls >= 3)).await;
+        wait_until("its silence is told", || status().members.iter().any(|it| it.id == old && it.missed_calls >= 3))
+            .await;
         let heard = status().members.iter().all(|it| it.disk.is_some() && (it.missed_calls < 3 || it.id == old));
         assert!(heard, "{:?}", status().members);
         let health = status().health;
@@ -230,7 +236,10 @@ async fn isolated_member_does_not_increase_its_term() {
     }
     let term = || members[isolated].node().control().status().term;
     let (before, asked) = (term(), count_rpc_failures(&members[isolated], "vote"));
-    wait_until("it has asked for votes again and again", || count_rpc_failures(&members[isolated], "vote") > asked + 4.0).await;
+    wait_until("it has asked for votes again and again", || {
+        count_rpc_failures(&members[isolated], "vote") > asked + 4.0
+    })
+    .await;
     assert_eq!(term(), before);
     stop_all(members).await;
 }

@@ -8,7 +8,7 @@ use raft_store::CompactionPolicy;
 use raft_store_core::Freshness;
 use tokio::time::Instant;
 
-use crate::fixture::{TestMember, join_member, init_member, get, insert, new_item, wait_until};
+use crate::fixture::{TestMember, get, init_member, insert, join_member, new_item, wait_until};
 
 /// Writes until the log is purged beyond every entry that it held before.
 pub(crate) async fn write_until_purged(member: &TestMember, next_id: &mut u64) {

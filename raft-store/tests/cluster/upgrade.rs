@@ -6,7 +6,7 @@ use std::process::Command;
 use raft_store_core::StoreRequest;
 use raft_store_core::cluster::ClusterError;
 
-use crate::fixture::{TestMember, join_member, free_port, test_options, wait_until};
+use crate::fixture::{TestMember, free_port, join_member, test_options, wait_until};
 
 /// Starts this version on the data that a node of the first release has stored.
 async fn start_from_first_release() -> TestMember {

@@ -8,7 +8,7 @@ use raft_store::{Node, NodeOptions, StartError};
 use raft_store_core::{Freshness, Read as _, StoreRequest, TxDecision};
 use tempfile::TempDir;
 
-use crate::fixture::{Items, free_port, test_options, new_item};
+use crate::fixture::{Items, free_port, new_item, test_options};
 
 /// Number of records in the directory: half of them in SST files, and half in the write-ahead log.
 pub(crate) const ITEM_COUNT: u64 = 3_000;

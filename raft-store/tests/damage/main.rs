@@ -16,10 +16,10 @@
 #[allow(dead_code, reason = "the same tables and clusters, of which these tests use a part")]
 mod fixture;
 
-mod files;
 mod data_dir;
+mod files;
 #[path = "../../../tests/src/ports.rs"]
 mod ports;
 mod power_failure;
-mod sentinel;
 mod rocksdb_files;
+mod sentinel;

@@ -55,7 +55,13 @@ fn unsynced_record(written: usize) -> Vec<u8> {
     // If the rest of the block is too short for a header, it is padded.
     let first = if rest < WAL_HEADER_BYTES { vec![0; rest] } else { Vec::new() };
     let room = if rest < WAL_HEADER_BYTES { WAL_BLOCK_BYTES } else { rest };
-    [first, wal_fragment(2, room - WAL_HEADER_BYTES), wal_fragment(3, WAL_BLOCK_BYTES - WAL_HEADER_BYTES), wal_fragment(4, WAL_BLOCK_BYTES / 2)].concat()
+    [
+        first,
+        wal_fragment(2, room - WAL_HEADER_BYTES),
+        wal_fragment(3, WAL_BLOCK_BYTES - WAL_HEADER_BYTES),
+        wal_fragment(4, WAL_BLOCK_BYTES / 2),
+    ]
+    .concat()
 }
 
 type TearFn = fn(&mut Vec<u8>);

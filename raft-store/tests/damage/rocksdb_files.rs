@@ -23,7 +23,10 @@ fn flipped_bit_in_the_wal_is_rejected_and_the_file_is_named() {
         flip_bit(&wal, tenth, 10);
         let message = copy.expect_rejection();
         assert!(message.contains("does not open") && message.contains("checksum"), "{message}");
-        assert!(message.contains(&*wal.file_name().unwrap().to_string_lossy()) && message.contains("woad rejoin"), "{message}");
+        assert!(
+            message.contains(&*wal.file_name().unwrap().to_string_lossy()) && message.contains("woad rejoin"),
+            "{message}"
+        );
     }
 }
 
@@ -67,7 +70,10 @@ fn flipped_bit_in_the_manifest_never_loses_a_record_silently() {
             Ok(running) => assert_eq!(running.count_items_and_stop(), ITEM_COUNT, "flipped at {at}/20"),
             Err(StartError::Damaged { reason }) => {
                 rejections += 1;
-                assert!(reason.contains("MANIFEST") || reason.contains("sentinel") || reason.contains("db"), "{reason}");
+                assert!(
+                    reason.contains("MANIFEST") || reason.contains("sentinel") || reason.contains("db"),
+                    "{reason}"
+                );
             }
             Err(error) => panic!("flipped at {at}/20: {error:?}"),
         }
@@ -124,7 +130,8 @@ fn flipped_bit_in_an_sst_file_never_reads_as_an_absent_record() {
                 }
             }
             drop(running.node.state_digest());
-            let fatal_error = tokio::time::timeout(Duration::from_secs(1), running.node.wait_for_fatal_error()).await.ok();
+            let fatal_error =
+                tokio::time::timeout(Duration::from_secs(1), running.node.wait_for_fatal_error()).await.ok();
             running.node.shutdown().await;
             (absent, fatal_error)
         });

@@ -51,7 +51,10 @@ fn one_corrupt_slot_is_tolerated_and_two_are_rejected() {
         flip_bit(&file, slot * 4096 + 20, 8192);
     }
     let message = copy.expect_rejection();
-    assert!(message.contains("both slots") && message.contains("sentinel") && message.contains("woad rejoin"), "{message}");
+    assert!(
+        message.contains("both slots") && message.contains("sentinel") && message.contains("woad rejoin"),
+        "{message}"
+    );
     fs::remove_file(file).unwrap();
     assert!(copy.expect_rejection().contains("is missing"));
 }

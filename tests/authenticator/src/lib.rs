@@ -12,4 +12,4 @@ mod app;
 mod passkey;
 
 pub use app::AuthenticatorApp;
-pub use passkey::{PasskeyAlgorithm, Passkey};
+pub use passkey::{Passkey, PasskeyAlgorithm};

@@ -65,7 +65,9 @@ impl Passkey {
     #[must_use]
     pub fn new(origin: &str, algorithm: PasskeyAlgorithm) -> Self {
         let key = match algorithm {
-            PasskeyAlgorithm::Es256 => PasskeyKeyPair::Es256(EcdsaKeyPair::generate(&ECDSA_P256_SHA256_ASN1_SIGNING).unwrap()),
+            PasskeyAlgorithm::Es256 => {
+                PasskeyKeyPair::Es256(EcdsaKeyPair::generate(&ECDSA_P256_SHA256_ASN1_SIGNING).unwrap())
+            }
             PasskeyAlgorithm::EdDsa => PasskeyKeyPair::EdDsa(Ed25519KeyPair::generate().unwrap()),
             PasskeyAlgorithm::Rs256 => PasskeyKeyPair::Rs256(RsaKeyPair::generate(KeySize::Rsa2048).unwrap()),
         };
@@ -73,7 +75,15 @@ impl Passkey {
         fill(&mut id).unwrap();
         let origin = origin.trim_end_matches('/').to_owned();
         let rp_id = origin.split(':').nth(1).unwrap().trim_start_matches('/').to_owned();
-        Self { origin, rp_id, flags: Self::USER_PRESENT | Self::USER_VERIFIED, counter: 0, id, user_handle: Vec::new(), key }
+        Self {
+            origin,
+            rp_id,
+            flags: Self::USER_PRESENT | Self::USER_VERIFIED,
+            counter: 0,
+            id,
+            user_handle: Vec::new(),
+            key,
+        }
     }
 
     fn client_data(&self, kind: &str, challenge: &str) -> Vec<u8> {
@@ -108,7 +118,8 @@ impl Passkey {
     #[must_use]
     pub fn create(&self, challenge: &str) -> [Vec<u8>; 2] {
         let length = u16::try_from(self.id.len()).unwrap().to_be_bytes();
-        let data = [&self.authenticator_data(self.flags | 0x40)[..], &[0; 16], &length, &self.id, &self.cose_key()].concat();
+        let data =
+            [&self.authenticator_data(self.flags | 0x40)[..], &[0; 16], &length, &self.id, &self.cose_key()].concat();
         let object = [("fmt", Value::from("none")), ("attStmt", Value::Map(Vec::new())), ("authData", data.into())];
         let object = Value::Map(object.into_iter().map(|(name, value)| (Value::from(name), value)).collect());
         [self.client_data("webauthn.create", challenge), to_cbor(&object)]
@@ -142,7 +153,11 @@ impl Passkey {
             ["client_data", "attestation"].into_iter().zip(self.create(challenge)).collect()
         } else {
             let credential_fields = [("credential", self.id.clone()), ("user_handle", self.user_handle.clone())];
-            ["client_data", "authenticator_data", "signature"].into_iter().zip(self.get(challenge)).chain(credential_fields).collect()
+            ["client_data", "authenticator_data", "signature"]
+                .into_iter()
+                .zip(self.get(challenge))
+                .chain(credential_fields)
+                .collect()
         };
         fields.into_iter().map(|(name, value)| (name, BASE64_URL_SAFE_NO_PAD.encode(value))).collect()
     }

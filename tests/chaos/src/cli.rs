@@ -36,7 +36,9 @@ pub(crate) struct Cli {
 
 fn parse_part(text: &str) -> Result<(usize, usize), String> {
     let parsed = text.split_once('/').and_then(|(part, parts)| Some((part.parse().ok()?, parts.parse().ok()?)));
-    parsed.filter(|(part, parts)| (1..=*parts).contains(part)).ok_or_else(|| "expected PART/PARTS, such as 1/2".to_owned())
+    parsed
+        .filter(|(part, parts)| (1..=*parts).contains(part))
+        .ok_or_else(|| "expected PART/PARTS, such as 1/2".to_owned())
 }
 
 /// A set of scenarios. Each profile includes the previous ones.

@@ -9,13 +9,14 @@ use anyhow::{Context as _, Result};
 use serde_json::json;
 use woad_test_authenticator::AuthenticatorApp;
 use woad_tests::{
-    TestApplication, Browser, Client, Cluster, HttpsEndpoint, ClientType, PeerProxy, Node, PASSWORD, TestUser, Realm, ScimClient, PrivateKeyJwtClient, NodeSpec,
+    Browser, Client, ClientType, Cluster, HttpsEndpoint, Node, NodeSpec, PASSWORD, PeerProxy, PrivateKeyJwtClient,
+    Realm, ScimClient, TestApplication, TestUser,
 };
 
-use crate::testbed::disk::LoopDisk;
-use crate::testbed::{Testbed, LAB_IP};
 use crate::monitor::RaftMonitor;
-use crate::traffic::{Participants, NodeEndpoints, SCOPE};
+use crate::testbed::disk::LoopDisk;
+use crate::testbed::{LAB_IP, Testbed};
+use crate::traffic::{NodeEndpoints, Participants, SCOPE};
 
 /// A client gives up on a request after this time, and its outcome is then unknown.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
@@ -129,7 +130,8 @@ impl ClusterFixture {
         let mfa_account = TestUser::create(admin, &realm, "careful").await?;
         let mut browser = Browser::new(&endpoints, &realm.issuer);
         public_client.obtain_code(&mut browser, &mfa_account, SCOPE).await?;
-        let user_names = users.iter().map(|(user, _)| user).chain([&mfa_account]).map(|it| it.user_name.clone()).collect();
+        let user_names =
+            users.iter().map(|(user, _)| user).chain([&mfa_account]).map(|it| it.user_name.clone()).collect();
         let mfa_user = crate::traffic::enrol_authenticator_app(&mut browser).await?.map(|app| (mfa_account, app));
         let monitor = RaftMonitor::start(&cluster.nodes);
         Ok(Self {

@@ -1,21 +1,21 @@
 //! The fault lab: real node processes with their own network and disks, a workload, faults from the fault matrix, and
 //! oracles that check the results.
 
-mod scenario_run;
 mod agreement;
 mod cli;
-mod sandbox;
-mod testbed;
+mod fixture;
 mod monitor;
 mod oracle;
 mod readback;
 mod report;
-mod teardown;
+mod sandbox;
 mod scenario;
+mod scenario_run;
 mod scenarios;
+mod teardown;
+mod testbed;
 mod traffic;
 mod verdict;
-mod fixture;
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -25,8 +25,8 @@ use anyhow::{Context as _, Result, ensure};
 use clap::Parser as _;
 
 use cli::{Cli, Profile};
+use scenario::{Scenario, ScenarioRunner};
 use testbed::Testbed;
-use scenario::{ScenarioRunner, Scenario};
 
 fn main() -> ExitCode {
     match run(&Cli::parse()) {
@@ -66,7 +66,10 @@ fn run(cli: &Cli) -> Result<ExitCode> {
 fn select_scenarios(cli: &Cli) -> Result<Vec<&'static Scenario>> {
     let all = scenarios::all();
     for id in &cli.only {
-        ensure!(all.iter().any(|scenario| scenario.fault_ids.contains(&id.as_str())), "unknown scenario {id}; see --list");
+        ensure!(
+            all.iter().any(|scenario| scenario.fault_ids.contains(&id.as_str())),
+            "unknown scenario {id}; see --list"
+        );
     }
     let is_selected = |scenario: &&Scenario| match cli.only.as_slice() {
         [] => scenario.profile <= cli.profile,

@@ -59,8 +59,10 @@ impl RaftObservations {
         }
         let (purged, snapshot) = (number("purged")?, number("snapshot")?);
         if purged > snapshot {
-            self.violations
-                .push(Violation::new("I13", format!("node {node} purged its log up to {purged}, but its snapshot is at {snapshot}")));
+            self.violations.push(Violation::new(
+                "I13",
+                format!("node {node} purged its log up to {purged}, but its snapshot is at {snapshot}"),
+            ));
         }
         Some(())
     }
@@ -95,7 +97,14 @@ impl RaftMonitor {
 
     /// Returns the highest term observed.
     pub(crate) fn highest_term(&self) -> u64 {
-        self.observations.lock().unwrap_or_else(PoisonError::into_inner).terms.values().copied().max().unwrap_or_default()
+        self.observations
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .terms
+            .values()
+            .copied()
+            .max()
+            .unwrap_or_default()
     }
 }
 

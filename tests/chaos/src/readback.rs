@@ -8,7 +8,7 @@ use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
 use crate::oracle::WriteOutcome;
-use crate::traffic::{Participants, NodeEndpoints, WorkloadRecords};
+use crate::traffic::{NodeEndpoints, Participants, WorkloadRecords};
 use crate::verdict::Violation;
 
 const MAX_CONCURRENT_REQUESTS: usize = 24;
@@ -25,16 +25,25 @@ pub(crate) struct AcknowledgedWrites {
 impl AcknowledgedWrites {
     /// Collects the user creations and revocations that the nodes acknowledged.
     pub(crate) fn from_records(records: &mut WorkloadRecords) -> Self {
-        let creations = records.creations_by_name.values().flatten().filter(|(_, outcome, _)| *outcome == WriteOutcome::Succeeded);
+        let creations =
+            records.creations_by_name.values().flatten().filter(|(_, outcome, _)| *outcome == WriteOutcome::Succeeded);
         let user_ids = creations.filter_map(|(_, _, id)| id.clone()).collect();
-        let revoked_tokens =
-            records.token_histories.iter().filter(|history| history.first_revocation().is_some()).map(|history| history.token.clone()).collect();
+        let revoked_tokens = records
+            .token_histories
+            .iter()
+            .filter(|history| history.first_revocation().is_some())
+            .map(|history| history.token.clone())
+            .collect();
         Self { user_ids, revoked_tokens }
     }
 }
 
 /// Reads every acknowledged write back at every node. Returns the number of reads that found a write missing.
-pub(crate) async fn verify(participants: &Arc<Participants>, expected: &AcknowledgedWrites, violations: &mut Vec<Violation>) -> Result<usize> {
+pub(crate) async fn verify(
+    participants: &Arc<Participants>,
+    expected: &AcknowledgedWrites,
+    violations: &mut Vec<Violation>,
+) -> Result<usize> {
     let semaphore = Arc::new(Semaphore::new(MAX_CONCURRENT_REQUESTS));
     let mut reads: JoinSet<Result<Option<Violation>>> = JoinSet::new();
     for node in &participants.nodes {

@@ -8,8 +8,8 @@ use std::time::Duration;
 use anyhow::Result;
 use serde_json::{Value, json};
 
-use crate::scenario_run::ScenarioStats;
 use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioStats;
 use crate::verdict::Verdict;
 
 /// The maximum number of violations printed for one scenario.
@@ -78,8 +78,13 @@ impl ScenarioReport {
 
     /// Prints the scenario's verdict and details.
     pub(crate) fn print_progress(&self) {
-        let line =
-            format!("{:<8} {:<60} {} in {}", self.scenario.fault_ids.join(" "), self.scenario.name, self.verdict.label(), format_seconds(self.duration));
+        let line = format!(
+            "{:<8} {:<60} {} in {}",
+            self.scenario.fault_ids.join(" "),
+            self.scenario.name,
+            self.verdict.label(),
+            format_seconds(self.duration)
+        );
         print_line(&line);
         for detail in self.details() {
             print_line(&format!("         {detail}"));
@@ -107,9 +112,23 @@ impl ScenarioReport {
 }
 
 /// Prints the table of results and writes the JSON report to the artifacts directory. Returns the exit status.
-pub(crate) fn print_summary(finished: &[ScenarioReport], elapsed: Duration, part: Option<(usize, usize)>) -> Result<u8> {
-    let headings =
-        ["fault", "what", "times", "acknowledged", "lost", "histories", "unavailable", "recovered in", "took", "verdict"];
+pub(crate) fn print_summary(
+    finished: &[ScenarioReport],
+    elapsed: Duration,
+    part: Option<(usize, usize)>,
+) -> Result<u8> {
+    let headings = [
+        "fault",
+        "what",
+        "times",
+        "acknowledged",
+        "lost",
+        "histories",
+        "unavailable",
+        "recovered in",
+        "took",
+        "verdict",
+    ];
     let mut lines = vec![headings.map(str::to_owned)];
     lines.extend(finished.iter().map(ScenarioReport::to_table_row));
     let mut widths = [0; 10];
@@ -123,7 +142,8 @@ pub(crate) fn print_summary(finished: &[ScenarioReport], elapsed: Duration, part
         let cells = line.iter().zip(widths).map(|(cell, width)| format!("{cell:<width$}"));
         print_line(cells.collect::<Vec<_>>().join("  ").trim_end());
     }
-    let sum = |field: fn(&ScenarioStats) -> usize| finished.iter().map(|finished| field(&finished.stats)).sum::<usize>();
+    let sum =
+        |field: fn(&ScenarioStats) -> usize| finished.iter().map(|finished| field(&finished.stats)).sum::<usize>();
     let count = |status| finished.iter().filter(|finished| finished.verdict.exit_status() == status).count();
     let skipped = finished.iter().filter(|finished| matches!(finished.verdict, Verdict::NotPossible(_))).count();
     let (passed, failed, broken) = (count(0) - skipped, count(1), count(2));

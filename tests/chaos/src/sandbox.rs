@@ -14,7 +14,8 @@ const DIR_ENV_VAR: &str = "WOAD_CHAOS_FOLDER";
 const HOST_NETNS_ENV_VAR: &str = "WOAD_CHAOS_OUTSIDE";
 const NETNS_PATH: &str = "/proc/self/ns/net";
 /// The programs that the lab requires.
-const REQUIRED_TOOLS: [&str; 9] = ["setpriv", "unshare", "nsenter", "ip", "nft", "mount", "mkfs.ext4", "strace", "python3"];
+const REQUIRED_TOOLS: [&str; 9] =
+    ["setpriv", "unshare", "nsenter", "ip", "nft", "mount", "mkfs.ext4", "strace", "python3"];
 
 /// Returns a description of whatever is missing to create the sandbox on this machine, if anything.
 pub(crate) fn find_missing_requirement() -> Option<String> {
@@ -47,8 +48,12 @@ pub(crate) fn enter(keep: bool) -> Result<ExitCode> {
 /// Returns the lab's directory, if this process is inside the sandbox.
 pub(crate) fn dir_if_inside() -> Result<Option<PathBuf>> {
     let Some(dir) = std::env::var_os(DIR_ENV_VAR) else { return Ok(None) };
-    let host_netns = std::env::var_os(HOST_NETNS_ENV_VAR).context("the host's network namespace is unknown: WOAD_CHAOS_OUTSIDE is not set")?;
-    ensure!(std::fs::read_link(NETNS_PATH)?.as_os_str() != host_netns, "this is the host's network namespace, in which no faults are injected");
+    let host_netns = std::env::var_os(HOST_NETNS_ENV_VAR)
+        .context("the host's network namespace is unknown: WOAD_CHAOS_OUTSIDE is not set")?;
+    ensure!(
+        std::fs::read_link(NETNS_PATH)?.as_os_str() != host_netns,
+        "this is the host's network namespace, in which no faults are injected"
+    );
     ensure!(std::process::id() == 1, "not running in a separate process namespace");
     Ok(Some(PathBuf::from(dir)))
 }

@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 
 use anyhow::Result;
 
-use crate::scenario_run::{ScenarioRun, ScenarioStats};
 use crate::cli::Profile;
-use crate::testbed::Testbed;
+use crate::fixture::{ClusterFixture, ClusterSetup, released_program};
 use crate::report::ScenarioReport;
+use crate::scenario_run::{ScenarioRun, ScenarioStats};
 use crate::teardown;
+use crate::testbed::Testbed;
 use crate::verdict::{OrViolation as _, Verdict};
-use crate::fixture::{ClusterSetup, ClusterFixture, released_program};
 
 /// No scenario takes this long unless something hangs: the longest, ten crashes in a row, takes two minutes on a busy
 /// machine.
@@ -71,7 +71,11 @@ impl ScenarioRunner {
         ScenarioReport { scenario, stats, verdict, duration: start.elapsed() }
     }
 
-    async fn run_and_check(&mut self, scenario: &'static Scenario, scenario_fn: ScenarioFn) -> (ScenarioStats, Verdict) {
+    async fn run_and_check(
+        &mut self,
+        scenario: &'static Scenario,
+        scenario_fn: ScenarioFn,
+    ) -> (ScenarioStats, Verdict) {
         let fixture = match self.take_or_create_fixture(scenario.setup).await {
             Ok(fixture) => fixture,
             Err(error) => return (ScenarioStats::default(), Verdict::Broken(format!("{error:#}"))),
@@ -116,7 +120,8 @@ impl ScenarioRunner {
     /// Checks and stops the clusters that none of the `remaining` scenarios uses: idle nodes take CPU time from later
     /// scenarios.
     pub(crate) async fn stop_unused_clusters(&mut self, remaining: &[&Scenario]) -> Result<()> {
-        let is_used = |(setup, _): &(ClusterSetup, ClusterFixture)| remaining.iter().any(|scenario| scenario.setup == *setup);
+        let is_used =
+            |(setup, _): &(ClusterSetup, ClusterFixture)| remaining.iter().any(|scenario| scenario.setup == *setup);
         let (used, unused) = std::mem::take(&mut self.fixtures).into_iter().partition(is_used);
         self.fixtures = used;
         for fixture in unused.into_values() {

@@ -11,12 +11,12 @@ use http::Method;
 use serde_json::Value;
 use woad_tests::{Node, eventually};
 
-use crate::testbed::Testbed;
+use crate::fixture::ClusterFixture;
 use crate::oracle::{linearizable, single_use, unavailability, uniqueness};
 use crate::readback::{self, AcknowledgedWrites};
-use crate::traffic::{Recorder, Participants, Traffic};
+use crate::testbed::Testbed;
+use crate::traffic::{Participants, Recorder, Traffic};
 use crate::verdict::{OrViolation as _, Violation};
-use crate::fixture::ClusterFixture;
 
 /// Number of writes that must be acknowledged before a fault is meaningful.
 const WARM_UP_WRITES: usize = 25;
@@ -33,7 +33,11 @@ pub(crate) fn recovery_timeout() -> Duration {
     let load = std::fs::read_to_string("/proc/loadavg").unwrap_or_default();
     let load = load.split(' ').next().and_then(|load| load.parse::<f64>().ok()).unwrap_or_default();
     let cores = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
-    if load > OVERLOAD_THRESHOLD * f64::from(u32::try_from(cores).unwrap_or(1)) { RECOVERY_TIMEOUT * 2 } else { RECOVERY_TIMEOUT }
+    if load > OVERLOAD_THRESHOLD * f64::from(u32::try_from(cores).unwrap_or(1)) {
+        RECOVERY_TIMEOUT * 2
+    } else {
+        RECOVERY_TIMEOUT
+    }
 }
 
 /// The measurements of one scenario.
@@ -80,7 +84,16 @@ impl ScenarioRun {
     pub(crate) async fn begin(testbed: Arc<Testbed>, mut fixture: ClusterFixture) -> Result<Self> {
         let traffic = Traffic::start(fixture.participants()?);
         let (stats, violations, removed_nodes) = (ScenarioStats::default(), Vec::new(), BTreeSet::new());
-        let mut run = Self { testbed, fixture, stats, violations, removed_nodes, fault_ended: None, traffic, started_at: Instant::now() };
+        let mut run = Self {
+            testbed,
+            fixture,
+            stats,
+            violations,
+            removed_nodes,
+            fault_ended: None,
+            traffic,
+            started_at: Instant::now(),
+        };
         run.wait_for_writes().await.context("before the fault")?;
         run.started_at = Instant::now();
         Ok(run)
@@ -131,8 +144,12 @@ impl ScenarioRun {
     /// Returns the longest time without an acknowledged write on these nodes since the given instant.
     pub(crate) fn longest_write_gap(&self, node_indexes: &[usize], since: Instant) -> Duration {
         let records = self.traffic.recorder.lock();
-        let timestamps: Vec<Instant> =
-            records.acknowledged_by_node.iter().filter(|(node_index, _)| node_indexes.contains(node_index)).flat_map(|(_, at)| at.iter().copied()).collect();
+        let timestamps: Vec<Instant> = records
+            .acknowledged_by_node
+            .iter()
+            .filter(|(node_index, _)| node_indexes.contains(node_index))
+            .flat_map(|(_, at)| at.iter().copied())
+            .collect();
         unavailability::longest_gap(&timestamps, since, Instant::now())
     }
 
@@ -140,8 +157,12 @@ impl ScenarioRun {
     /// succeeded, and the statuses of the others.
     pub(crate) fn token_request_results(&self, node_indexes: &[usize], since: Instant) -> (usize, Vec<u16>) {
         let records = self.traffic.recorder.lock();
-        let request = records.token_requests.iter().filter(|request| node_indexes.contains(&request.node) && request.span.start >= since);
-        let (succeeded, failed): (Vec<u16>, Vec<u16>) = request.map(|request| request.status).partition(|status| *status == 200);
+        let request = records
+            .token_requests
+            .iter()
+            .filter(|request| node_indexes.contains(&request.node) && request.span.start >= since);
+        let (succeeded, failed): (Vec<u16>, Vec<u16>) =
+            request.map(|request| request.status).partition(|status| *status == 200);
         (succeeded.len(), failed)
     }
 
@@ -155,8 +176,9 @@ impl ScenarioRun {
         recovered.or_violation("I14", "after the fault")?;
         self.run_oracles();
         let expected = AcknowledgedWrites::from_records(&mut self.recorder().lock());
-        self.stats.lost =
-            readback::verify(&self.traffic.participants, &expected, &mut self.violations).await.or_violation("I14", "reading back")?;
+        self.stats.lost = readback::verify(&self.traffic.participants, &expected, &mut self.violations)
+            .await
+            .or_violation("I14", "reading back")?;
         let names: Vec<String> = self.recorder().lock().creations_by_name.keys().cloned().collect();
         self.fixture.user_names.extend(names);
         Ok(())
@@ -164,14 +186,26 @@ impl ScenarioRun {
 
     /// I14: waits until every node is ready, accepts a write and reads the other nodes' writes.
     async fn wait_until_recovered(&mut self, deadline: Instant) -> Result<()> {
-        let node_indexes: Vec<usize> = self.fixture.running_nodes().into_iter().filter(|node_index| !self.removed_nodes.contains(node_index)).collect();
+        let node_indexes: Vec<usize> = self
+            .fixture
+            .running_nodes()
+            .into_iter()
+            .filter(|node_index| !self.removed_nodes.contains(node_index))
+            .collect();
         for node_index in &node_indexes {
             let node = self.fixture.node(*node_index)?;
-            let check = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 200).map(drop);
-            eventually(&format!("node {} is ready", node_index + 1), deadline.saturating_duration_since(Instant::now()), check)
-                .await?;
+            let check =
+                async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 200).map(drop);
+            eventually(
+                &format!("node {} is ready", node_index + 1),
+                deadline.saturating_duration_since(Instant::now()),
+                check,
+            )
+            .await?;
         }
-        let checks = node_indexes.iter().map(|node_index| check_write_visibility(&self.traffic, *node_index, &node_indexes, deadline));
+        let checks = node_indexes
+            .iter()
+            .map(|node_index| check_write_visibility(&self.traffic, *node_index, &node_indexes, deadline));
         try_join_all(checks).await?;
         Ok(())
     }
@@ -193,14 +227,17 @@ impl ScenarioRun {
         let records = Arc::clone(&self.traffic.recorder);
         let mut records = records.lock();
         self.violations.append(&mut records.violations);
-        self.violations.extend(records.token_histories.iter().enumerate().filter_map(|(name, lifecycle)| lifecycle.check(name)));
+        self.violations
+            .extend(records.token_histories.iter().enumerate().filter_map(|(name, lifecycle)| lifecycle.check(name)));
         self.violations.extend(records.presentations.values().filter_map(single_use::CredentialHistory::check));
         self.violations.extend(records.suspensions.iter().filter_map(super::oracle::suspension::Suspension::check));
         self.violations.extend(uniqueness::check(&records.creations_by_name));
-        self.violations.extend(records.registers.iter().filter_map(|(name, accesses)| linearizable::check(name, accesses)));
+        self.violations
+            .extend(records.registers.iter().filter_map(|(name, accesses)| linearizable::check(name, accesses)));
         let contended = records.presentations.values().filter(|presented| presented.is_contended()).count();
         self.stats.histories = records.registers.len() + contended + records.suspensions.len();
-        let accepted = records.presentations.values().filter(|presented| presented.is_contended() && presented.was_accepted());
+        let accepted =
+            records.presentations.values().filter(|presented| presented.is_contended() && presented.was_accepted());
         self.stats.accepted_kinds = accepted.map(|presented| presented.kind).collect();
         self.stats.operations = records.operations;
         self.stats.unknown = records.unknown;
@@ -210,7 +247,12 @@ impl ScenarioRun {
 }
 
 /// Writes on one node, and checks that every node reads the write.
-async fn check_write_visibility(traffic: &Traffic, node_index: usize, node_indexes: &[usize], deadline: Instant) -> Result<()> {
+async fn check_write_visibility(
+    traffic: &Traffic,
+    node_index: usize,
+    node_indexes: &[usize],
+    deadline: Instant,
+) -> Result<()> {
     let (participants, records) = (&traffic.participants, &traffic.recorder);
     let writer = participants.nodes.iter().find(|it| it.index == node_index).context("unknown node")?;
     let mut number = 0;

@@ -6,7 +6,7 @@ use raft_store_core::memory::MemoryStore;
 use raft_store_core::{StoredRecord, Timestamp};
 use woad_identity::Caller;
 use woad_identity::keys::{GeneratedKey, KeyCache, Signer, SigningAlg};
-use woad_identity::realm::{self, Realms, ClientRegistrationPolicy};
+use woad_identity::realm::{self, ClientRegistrationPolicy, Realms};
 use woad_identity::{Kid, fuzz};
 use woad_test_realm::new_realm;
 

@@ -13,11 +13,11 @@
     reason = "a target says by a panic that its invariant is broken"
 )]
 
+mod fixture;
 pub mod mutate;
 mod replica;
 mod script;
 pub mod targets;
-mod fixture;
 
 /// A fuzz target: a parser of untrusted input, and the invariant that it must keep.
 pub struct Target {

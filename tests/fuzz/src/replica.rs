@@ -1,6 +1,6 @@
 //! An in-memory replica.
 
-use raft_store_core::apply::{AppliedEntry, FatalApplyError, Overlay, ApplyPosition, apply};
+use raft_store_core::apply::{AppliedEntry, ApplyPosition, FatalApplyError, Overlay, apply};
 use raft_store_core::memory::MemoryKv;
 use raft_store_core::outcomes::Outcomes;
 use raft_store_core::{Keyspace, Kv, Revision, wire};

@@ -50,7 +50,8 @@ fn run_input(target: &Target, name: &str, input: &[u8]) {
     }
     ALLOCATOR.reset_peak_usage();
     let has_passed = catch_unwind(AssertUnwindSafe(|| (target.run)(input))).is_ok();
-    let (cpu_time, memory_used) = (thread_cpu_time().saturating_sub(start), ALLOCATOR.peak_usage().saturating_sub(memory_before));
+    let (cpu_time, memory_used) =
+        (thread_cpu_time().saturating_sub(start), ALLOCATOR.peak_usage().saturating_sub(memory_before));
     let failure = if !has_passed {
         "breaks its invariant".to_owned()
     } else if cpu_time > MAX_CPU_TIME {
@@ -96,7 +97,8 @@ fn run_mutations(target: &'static Target) {
     let rounds = target.rounds.saturating_mul(number("WOAD_FUZZ_ROUNDS").unwrap_or(1));
     let seed = u64::from(number("WOAD_FUZZ_SEED").unwrap_or(1));
     run_on_small_stack(target, move || {
-        let inputs = read_inputs("corpus", target).into_iter().chain(read_inputs("crashes", target)).map(|(_, input)| input);
+        let inputs =
+            read_inputs("corpus", target).into_iter().chain(read_inputs("crashes", target)).map(|(_, input)| input);
         let pool: Vec<Vec<u8>> = (target.seeds)().into_iter().chain(inputs).collect();
         let mut mutator = Mutator::new(seed, &pool, target.words);
         for round in 0..rounds {
@@ -118,7 +120,7 @@ macro_rules! tests {
 
             #[test]
             fn holds_for_what_is_made_of_it() {
-                super::mutated(&TARGET);
+                super::run_mutations(&TARGET);
             }
         })*
     };

@@ -9,8 +9,8 @@ use url::form_urlencoded::Serializer;
 use woad_identity::opaque::OpaqueToken;
 
 use crate::FORM_CONTENT_TYPE;
-use crate::response::{TestResponse, call};
 use crate::markup::{self, HtmlElement};
+use crate::response::{TestResponse, call};
 
 /// Methods that read a response as a browser does.
 pub trait PageExt {
@@ -119,7 +119,13 @@ impl<'a> Browser<'a> {
     }
 
     /// Submits the first form of an open page whose action starts with `action`.
-    pub async fn submit_form_to(&self, path: &str, page: &TestResponse, action: &str, fields: &[(&str, &str)]) -> TestResponse {
+    pub async fn submit_form_to(
+        &self,
+        path: &str,
+        page: &TestResponse,
+        action: &str,
+        fields: &[(&str, &str)],
+    ) -> TestResponse {
         let elements = page.elements();
         let is_wanted_form = |element: &HtmlElement| {
             let target = element.get("action").unwrap_or(path);

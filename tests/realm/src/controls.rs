@@ -20,7 +20,9 @@ fn find_elements<'a>(html: &'a str, name: &str) -> Vec<(&'a str, &'a str)> {
     let (begin, end) = (format!("<{name}"), format!("</{name}>"));
     let parts = html.split(begin.as_str()).skip(1).filter(|part| part.starts_with([' ', '>']));
     parts
-        .filter_map(|part| part.split_once('>').map(|(start_tag, rest)| (start_tag, rest.split(end.as_str()).next().unwrap())))
+        .filter_map(|part| {
+            part.split_once('>').map(|(start_tag, rest)| (start_tag, rest.split(end.as_str()).next().unwrap()))
+        })
         .collect()
 }
 
@@ -30,9 +32,11 @@ fn accessible_name(html: &str, start_tag: &str, content: &str) -> String {
         let rest = html.split_once(&format!("id=\"{id}\"")).map_or("", |(_, rest)| rest);
         strip_tags(rest.split_once('>').map_or("", |(_, rest)| rest.split("</").next().unwrap()))
     };
-    let labelled =
-        attribute_value(start_tag, "aria-labelledby").map(|ids| ids.split(' ').map(by_id).collect::<Vec<_>>().join(" "));
-    let name = labelled.or_else(|| attribute_value(start_tag, "aria-label").map(strip_tags)).unwrap_or_else(|| strip_tags(content));
+    let labelled = attribute_value(start_tag, "aria-labelledby")
+        .map(|ids| ids.split(' ').map(by_id).collect::<Vec<_>>().join(" "));
+    let name = labelled
+        .or_else(|| attribute_value(start_tag, "aria-label").map(strip_tags))
+        .unwrap_or_else(|| strip_tags(content));
     name.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -65,7 +69,11 @@ pub fn find_ambiguous_names(html: &str) -> Vec<String> {
             }
         }
         for (start_tag, content) in find_elements(form_content, "button") {
-            let button_attributes = [attribute_value(start_tag, "name"), attribute_value(start_tag, "value"), attribute_value(start_tag, "data-copy")];
+            let button_attributes = [
+                attribute_value(start_tag, "name"),
+                attribute_value(start_tag, "value"),
+                attribute_value(start_tag, "data-copy"),
+            ];
             add(accessible_name(html, start_tag, content), format!("sends {submission} {button_attributes:?}"));
         }
         for (start_tag, content) in find_elements(form_content, "label") {

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
-use raft_store_core::{StoreResponse, Freshness, StoreRequest, Store, StoreError};
+use raft_store_core::{Freshness, Store, StoreError, StoreRequest, StoreResponse};
 
 use crate::TestRealm;
 
@@ -26,7 +26,11 @@ struct IsolatedBackend {
 }
 
 impl Backend for IsolatedBackend {
-    fn transact<'a>(&'a self, _: &'a StoreRequest, _: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+    fn transact<'a>(
+        &'a self,
+        _: &'a StoreRequest,
+        _: &'a mut TxFn<'_>,
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         Box::pin(ready(Err(self.error.clone())))
     }
 

@@ -14,12 +14,12 @@
 )]
 #![expect(clippy::must_use_candidate, reason = "a test may do without an answer")]
 
-mod response;
 mod browser;
 pub mod controls;
 mod isolated;
 pub mod markup;
 mod realm;
+mod response;
 mod token;
 
 use std::sync::OnceLock;
@@ -29,9 +29,9 @@ use woad_identity::keys::{GeneratedKey, read_keystore};
 use woad_identity::realm::{HostName, Issuer, NewRealm, Settings};
 use woad_identity::{RealmId, UserId};
 
-pub use response::{TestResponse, call, send};
 pub use browser::{Browser, PageExt, encode_form};
 pub use realm::{TestRealm, cheap_password_hash};
+pub use response::{TestResponse, call, send};
 
 /// The host name at which the realm `vo` is served.
 pub const HOST_NAME: &str = "iam.example.org";

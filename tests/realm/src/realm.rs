@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use raft_store_core::memory::MemoryStore;
-use raft_store_core::{AbortError, TableDescriptor, Read, Revision, Store, Timestamp, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Read, Revision, Store, TableDescriptor, Timestamp, Tx, TxDecision, View};
 use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::client::{self, ClientPatch, NewClient};
-use woad_identity::consent::{ConsentEntry, Consent, Consents};
+use woad_identity::consent::{Consent, ConsentEntry, Consents};
 use woad_identity::identity_source::{IdentitySource, IdentitySources};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::password::{HashParams, PasswordHash, hash};
@@ -16,9 +16,9 @@ use woad_identity::restore::{HeldEndDate, HeldEndDates};
 use woad_identity::session::{Amr, SessionParams};
 use woad_identity::signin::{self, NewSession, PasswordProof};
 use woad_identity::user::{self, Email, NewUser, Provenance, UserPatch};
-use woad_identity::{Caller, ClientId, TxResult, GroupId, RealmId, UserId, realm};
+use woad_identity::{Caller, ClientId, GroupId, RealmId, TxResult, UserId, realm};
 
-use crate::{ANNA, HOST_NAME, NOW_MS, signing_keys, new_realm, client_secret, vo};
+use crate::{ANNA, HOST_NAME, NOW_MS, client_secret, new_realm, signing_keys, vo};
 
 /// The realm `vo` at [`HOST_NAME`], initially without clients or users. Every method panics on failure.
 pub struct TestRealm {
@@ -60,7 +60,9 @@ impl TestRealm {
 
     /// Reads from `vo` as a caller with permission to read all of it.
     pub fn read_as_system<T>(&self, f: impl FnOnce(ReadAccess<'_, View<'_>>) -> Result<T, AbortError>) -> T {
-        self.memory.with_view(|view| f(access::authorize_read(view, &vo(), &Caller::system(), Permission::ReadRealm)?)).unwrap()
+        self.memory
+            .with_view(|view| f(access::authorize_read(view, &vo(), &Caller::system(), Permission::ReadRealm)?))
+            .unwrap()
     }
 
     /// Returns the revision of the last transaction that wrote something.

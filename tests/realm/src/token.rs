@@ -2,11 +2,13 @@
 
 use raft_store_core::Read;
 use woad_identity::audience::Audience;
-use woad_identity::client::{AuthMethod, ClientPatch, GrantType, NewClient, PresentedCredentials, ClientProof, authenticate};
+use woad_identity::client::{
+    AuthMethod, ClientPatch, ClientProof, GrantType, NewClient, PresentedCredentials, authenticate,
+};
 use woad_identity::keys::KeyCache;
 use woad_identity::scope::ScopeList;
 use woad_identity::session::Amr;
-use woad_identity::token::{IssueTokenRequest, GrantId, TokenSubject, UserSubject, decide, issue};
+use woad_identity::token::{GrantId, IssueTokenRequest, TokenSubject, UserSubject, decide, issue};
 use woad_identity::{ClientId, UserId, realm};
 
 use crate::{TestRealm, client_secret, vo};
@@ -22,7 +24,10 @@ impl TestRealm {
             scope: Some("openid profile email phone address storage.read:/ scim:read scim:write iam:self.write".into()),
             ..ClientPatch::default()
         };
-        self.insert_client("vo", &NewClient { id: ClientId::parse("robot").unwrap(), fields, dynamically_registered: false });
+        self.insert_client(
+            "vo",
+            &NewClient { id: ClientId::parse("robot").unwrap(), fields, dynamically_registered: false },
+        );
     }
 
     /// Issues an access token to `insert_robot_client`, for itself or for a user.
@@ -45,7 +50,8 @@ impl TestRealm {
                 }
             };
             let scopes = Some(&scopes);
-            let request = IssueTokenRequest { client: &client, subject, grant, scopes, audience: &audience, expires_in: None };
+            let request =
+                IssueTokenRequest { client: &client, subject, grant, scopes, audience: &audience, expires_in: None };
             let permit = decide(view, &realm, &request)?.unwrap();
             let signer = KeyCache::new().signer(view, &vo(), realm.row.access_token_alg()?)?.unwrap();
             Ok(issue(&permit, &signer, [3; 16], None).unwrap().sign(&signer).unwrap())

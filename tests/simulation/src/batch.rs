@@ -29,7 +29,8 @@ pub(crate) struct BatchRunArgs {
 
 fn parse_seeds(text: &str) -> VecDeque<u64> {
     if let Some((from, to)) = text.split_once("..=") {
-        return (from.parse().expect("a seed must be a number")..=to.parse().expect("a seed must be a number")).collect();
+        return (from.parse().expect("a seed must be a number")..=to.parse().expect("a seed must be a number"))
+            .collect();
     }
     text.split(',').map(|seed| seed.trim().parse().expect("a seed must be a number")).collect()
 }

@@ -7,7 +7,7 @@ use raft_store_core::{Freshness, Revision};
 use rand::RngExt;
 use rand::rngs::SmallRng;
 
-use crate::operation::{ClientCall, CallOutcome, NO_VALUE, Operation, ReadOperation, WriteOperation};
+use crate::operation::{CallOutcome, ClientCall, NO_VALUE, Operation, ReadOperation, WriteOperation};
 
 const CLIENT_COUNT: usize = 20;
 const FAMILY_COUNT: u64 = 4;
@@ -76,7 +76,13 @@ impl ClientPool {
             let node = nodes[rng.random_range(0..nodes.len())];
             let timeout = [150, 400, 1_000, 2_000, 5_000][rng.random_range(0..5)];
             let timeout = if self.uses_max_timeout { 5_000 } else { timeout };
-            let call = ClientCall { id: self.call_count, client: index, node, operation: op, timeout: Duration::from_millis(timeout) };
+            let call = ClientCall {
+                id: self.call_count,
+                client: index,
+                node,
+                operation: op,
+                timeout: Duration::from_millis(timeout),
+            };
             self.all[index].is_busy = true;
             calls.push(call);
         }
@@ -120,7 +126,9 @@ impl ClientPool {
         let write = match rng.random_range(0..100) {
             0..8 => WriteOperation::Mint { code: id },
             8..18 => {
-                let Some(last) = self.codes.len().checked_sub(1) else { return Operation::Write(WriteOperation::Mint { code: id }) };
+                let Some(last) = self.codes.len().checked_sub(1) else {
+                    return Operation::Write(WriteOperation::Mint { code: id });
+                };
                 // Sometimes two clients have the same code, and sometimes a code is used a second time.
                 let chosen = rng.random_range(last.saturating_sub(4)..=last);
                 let code = if rng.random_bool(0.3) { self.codes.remove(chosen) } else { self.codes[chosen] };

@@ -66,8 +66,13 @@ impl Connections {
     /// Registers a stream of `host` until the result is dropped.
     pub(crate) fn register(&self, stream: TcpStream, host: usize, is_client: bool) -> io::Result<ShapedStream> {
         let ends = SocketEnds { host, peer: stream.peer_addr()?.ip(), is_client };
-        let state =
-            SocketState { ends, shaping: TrafficShaping::default(), backlog: VecDeque::new(), is_reset: false, reader: None };
+        let state = SocketState {
+            ends,
+            shaping: TrafficShaping::default(),
+            backlog: VecDeque::new(),
+            is_reset: false,
+            reader: None,
+        };
         let id = self.0.with(|sockets| {
             sockets.next += 1;
             sockets.open.insert(sockets.next, state);

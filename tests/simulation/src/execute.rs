@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, Freshness, Read as _, StoreRequest, Revision, Store, StoreError, Tx, TxDecision, View};
+use raft_store_core::{
+    AbortError, Freshness, Read as _, Revision, Store, StoreError, StoreRequest, Tx, TxDecision, View,
+};
 
-use crate::operation::{ClientCall, FAMILY_REVOKED, CallOutcome, NO_VALUE, Operation, ReadOperation, WriteOperation};
+use crate::operation::{CallOutcome, ClientCall, FAMILY_REVOKED, NO_VALUE, Operation, ReadOperation, WriteOperation};
 use crate::tables::{
-    UsersByName, Clients, Codes, Counters, Families, Leases, Members, NotBefore, MembersByGroup, MAX_GROUP_MEMBERS, Receipts, Registers, Row,
-    Slots, Users, row,
+    Clients, Codes, Counters, Families, Leases, MAX_GROUP_MEMBERS, Members, MembersByGroup, NotBefore, Receipts,
+    Registers, Row, Slots, Users, UsersByName, row,
 };
 
 /// Executes one operation and returns its outcome.
@@ -33,7 +35,11 @@ pub(crate) async fn execute(store: &Store, call: ClientCall) -> CallOutcome {
         }
         Operation::Read(read, freshness) => {
             let response = store.view(&request, freshness, |view| Ok((run_query(view, read)?, view.now().0)));
-            to_outcome(response.await.map(|response| (false, response.value.0, response.value.1, response.revision, response.age)))
+            to_outcome(
+                response
+                    .await
+                    .map(|response| (false, response.value.0, response.value.1, response.revision, response.age)),
+            )
         }
     }
 }
@@ -155,7 +161,10 @@ pub(crate) fn run_query(view: &View<'_>, read: ReadOperation) -> Result<u64, Abo
 }
 
 /// Reads every receipt: the operation's ID, revision, result and evaluation time.
-pub(crate) async fn read_receipts(store: &Store, timeout: Duration) -> Result<Vec<(u64, Revision, u64, u64)>, StoreError> {
+pub(crate) async fn read_receipts(
+    store: &Store,
+    timeout: Duration,
+) -> Result<Vec<(u64, Revision, u64, u64)>, StoreError> {
     let request = StoreRequest { id: String::new(), timeout };
     let response = store.view(&request, Freshness::Linearizable, |view| {
         let all = view.scan::<Receipts>(&(), None, usize::MAX)?;

@@ -11,10 +11,10 @@ use rand::RngExt;
 
 use self::slow_drain::SlowDrain;
 use self::stranded::StrandedLeader;
-use crate::state::HostJob;
-use crate::connections::{TrafficShaping, SocketId};
+use crate::connections::{SocketId, TrafficShaping};
 use crate::focus::FaultFocus;
 use crate::simulated_cluster::{FLUSH_US, HOSTS, SimulatedCluster};
+use crate::state::HostJob;
 
 /// Every kind of fault, by its name in the coverage counters. Each must be activated at least once over a batch of
 /// seeds.
@@ -128,12 +128,15 @@ impl FaultInjector {
     /// Sometimes cuts a newly elected leader off from some of the other nodes, and sometimes also crashes it. A third
     /// leader may or may not take over the entries that it appended.
     fn disrupt_new_leader(&mut self, simulation: &mut SimulatedCluster, tick: u64) {
-        if simulation.safety_checker.elections == std::mem::replace(&mut self.elections, simulation.safety_checker.elections)
+        if simulation.safety_checker.elections
+            == std::mem::replace(&mut self.elections, simulation.safety_checker.elections)
             || simulation.focus != FaultFocus::Mixed
         {
             return;
         }
-        let leader = (0..HOSTS).rev().find(|at| simulation.is_leader(*at) && simulation.safety_checker.newest_leader() == Some(*at as u64));
+        let leader = (0..HOSTS)
+            .rev()
+            .find(|at| simulation.is_leader(*at) && simulation.safety_checker.newest_leader() == Some(*at as u64));
         let Some(leader) = leader.filter(|_| simulation.rng.random_bool(0.5)) else { return };
         let exempt = simulation.rng.random_range(0..HOSTS);
         let links: Vec<(usize, usize)> = simulation
@@ -179,7 +182,8 @@ impl FaultInjector {
         }
         let name = |at: usize| format!("n{}", at + 1);
         let (a, b) = (name(one), name(other));
-        let random_end = |simulation: &mut SimulatedCluster, from: u64, to: u64| tick + simulation.rng.random_range(from..to);
+        let random_end =
+            |simulation: &mut SimulatedCluster, from: u64, to: u64| tick + simulation.rng.random_range(from..to);
         match simulation.rng.random_range(0..126) {
             0..16 => {
                 let long = simulation.rng.random_bool(0.35);
@@ -191,7 +195,10 @@ impl FaultInjector {
             16..21 => {
                 let only_majority = simulation.rng.random_bool(0.5);
                 let survivors = if only_majority { members.len().div_ceil(2) - 1 } else { 0 };
-                simulation.shared.borrow_mut().record_fault("power-cut", &format!("of {} hosts starting at {a}", members.len() - survivors));
+                simulation
+                    .shared
+                    .borrow_mut()
+                    .record_fault("power-cut", &format!("of {} hosts starting at {a}", members.len() - survivors));
                 let from = members.iter().position(|at| *at == one).unwrap_or_default();
                 for step in 0..members.len() - survivors {
                     let until = random_end(simulation, 50, 1_200);
@@ -203,8 +210,10 @@ impl FaultInjector {
                 let from = simulation.rng.random_range(0..members.len());
                 let side: Vec<usize> = (0..size).map(|step| members[(from + step) % members.len()]).collect();
                 let rest = members.iter().filter(|at| !side.contains(at));
-                let links: Vec<(usize, usize)> =
-                    rest.flat_map(|b| side.iter().map(move |a| (*a, *b))).filter(|(a, b)| self.claim_link(*a, *b)).collect();
+                let links: Vec<(usize, usize)> = rest
+                    .flat_map(|b| side.iter().map(move |a| (*a, *b)))
+                    .filter(|(a, b)| self.claim_link(*a, *b))
+                    .collect();
                 let until = random_end(simulation, 100, 4_000);
                 simulation.shared.borrow_mut().record_fault("partition", &format!("{side:?} until {until}"));
                 for (a, b) in &links {
@@ -325,7 +334,11 @@ impl FaultInjector {
             }
             ScheduledAction::Latency(a, b) => {
                 simulation.sim.set_link_latency(name(a).as_str(), name(b).as_str(), Duration::from_millis(2));
-                simulation.sim.set_link_max_message_latency(name(a).as_str(), name(b).as_str(), Duration::from_millis(15));
+                simulation.sim.set_link_max_message_latency(
+                    name(a).as_str(),
+                    name(b).as_str(),
+                    Duration::from_millis(15),
+                );
                 self.links_with_faults.remove(&ordered_pair(a, b));
             }
             ScheduledAction::Loss(a, b) => {
@@ -335,7 +348,9 @@ impl FaultInjector {
             }
             ScheduledAction::Strand(stranded) => self.cut_off_stranded_leader(simulation, stranded),
             ScheduledAction::Shaping(sockets) => simulation.connections.shape(&sockets, TrafficShaping::default()),
-            ScheduledAction::ReadOnly(at) => drop(simulation.shared.borrow_mut().clients.read_only.remove(&(at as u64 + 1))),
+            ScheduledAction::ReadOnly(at) => {
+                simulation.shared.borrow_mut().clients.read_only.remove(&(at as u64 + 1));
+            }
             ScheduledAction::Disk(at) => simulation.shared.borrow().hosts[at].flush_us.set(FLUSH_US),
             ScheduledAction::Clock(at) => simulation.shared.borrow().hosts[at].machine.skew_ms.set(0),
             ScheduledAction::Kill(at) => {
@@ -369,8 +384,10 @@ impl FaultInjector {
             }
         }
         // Hosts that are switched off stay off.
-        let off: Vec<usize> =
-            scheduled.iter().filter_map(|(_, it)| if let ScheduledAction::Off(at) = it { Some(*at) } else { None }).collect();
+        let off: Vec<usize> = scheduled
+            .iter()
+            .filter_map(|(_, it)| if let ScheduledAction::Off(at) = it { Some(*at) } else { None })
+            .collect();
         for (_, it) in scheduled {
             if !matches!(it, ScheduledAction::Start(at) if off.contains(&at)) {
                 self.run_action(simulation, it);

@@ -15,23 +15,23 @@
     reason = "a test program may panic on the first unexpected condition"
 )]
 
-mod state;
+mod batch;
 mod client;
 mod connections;
+mod execute;
 mod faults;
-mod batch;
 mod focus;
 mod frozen_clock;
 mod host_env;
 mod model;
 mod operation;
 mod oracle;
-mod execute;
-mod report;
 mod raft_safety;
+mod report;
+mod simulated_cluster;
+mod state;
 mod sync;
 mod tables;
-mod simulated_cluster;
 
 use std::process::ExitCode;
 

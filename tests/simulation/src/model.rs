@@ -34,7 +34,9 @@ impl SequentialModel {
         match write {
             WriteOperation::Mint { code } => self.codes.contains_key(&code).then_some(NO_VALUE),
             WriteOperation::Consume { code } => (!self.codes.contains_key(&code)).then_some(NO_VALUE),
-            WriteOperation::Rotate { family, .. } => self.families.get(&family).and_then(|(_, is_revoked)| is_revoked.then_some(NO_VALUE)),
+            WriteOperation::Rotate { family, .. } => {
+                self.families.get(&family).and_then(|(_, is_revoked)| is_revoked.then_some(NO_VALUE))
+            }
             WriteOperation::Take { slot } => self.slots.get(&slot).copied(),
             WriteOperation::GiveBack { slot } => (!self.slots.contains_key(&slot)).then_some(NO_VALUE),
             WriteOperation::Acquire { lease, .. } => self.lease_holder(lease, now),
@@ -42,10 +44,15 @@ impl SequentialModel {
                 let members = self.groups.get(&group).map_or(0, BTreeSet::len);
                 (members >= MAX_GROUP_MEMBERS).then_some(members as u64)
             }
-            WriteOperation::Leave { group } => self.groups.get(&group).is_none_or(BTreeSet::is_empty).then_some(NO_VALUE),
+            WriteOperation::Leave { group } => {
+                self.groups.get(&group).is_none_or(BTreeSet::is_empty).then_some(NO_VALUE)
+            }
             WriteOperation::Create { name } => self.names.contains_key(&name).then_some(NO_VALUE),
             WriteOperation::Remove { name } => (!self.names.contains_key(&name)).then_some(NO_VALUE),
-            WriteOperation::Increment { .. } | WriteOperation::Set { .. } | WriteOperation::Revoke { .. } | WriteOperation::Suspend { .. } => None,
+            WriteOperation::Increment { .. }
+            | WriteOperation::Set { .. }
+            | WriteOperation::Revoke { .. }
+            | WriteOperation::Suspend { .. } => None,
         }
     }
 
@@ -104,7 +111,9 @@ impl SequentialModel {
                 members.insert(id);
                 members.len() as u64
             }
-            WriteOperation::Leave { group } => self.groups.get_mut(&group).and_then(BTreeSet::pop_first).unwrap_or(NO_VALUE),
+            WriteOperation::Leave { group } => {
+                self.groups.get_mut(&group).and_then(BTreeSet::pop_first).unwrap_or(NO_VALUE)
+            }
             WriteOperation::Create { name } => {
                 self.names.insert(name, id);
                 id

@@ -9,7 +9,7 @@ use std::time::Duration;
 use raft_store_core::Freshness;
 
 use crate::model::SequentialModel;
-use crate::operation::{ClientCall, CallOutcome, NO_VALUE, Operation, ReadOperation, WriteOperation};
+use crate::operation::{CallOutcome, ClientCall, NO_VALUE, Operation, ReadOperation, WriteOperation};
 
 /// How far the hosts' clocks may differ within one step: a tick.
 const MAX_HOST_SKEW: Duration = Duration::from_millis(2);
@@ -95,13 +95,21 @@ impl Oracle {
     }
 
     /// Records and checks the outcome of an operation. `true_ms` is the true time.
-    pub(crate) fn record_outcome(&mut self, id: u64, outcome: CallOutcome, at: Duration, true_ms: u64) -> Result<(), Violation> {
+    pub(crate) fn record_outcome(
+        &mut self,
+        id: u64,
+        outcome: CallOutcome,
+        at: Duration,
+        true_ms: u64,
+    ) -> Result<(), Violation> {
         let Some(PendingCall { call, min_revision }) = self.pending.remove(&id) else { return Ok(()) };
         let status = match outcome {
             CallOutcome::Committed { revision, result, now } => {
                 self.counts.committed += 1;
                 if revision.0 <= min_revision {
-                    return Err(format!("{call:?} committed at {revision}, although a client had seen {min_revision} before it began"));
+                    return Err(format!(
+                        "{call:?} committed at {revision}, although a client had seen {min_revision} before it began"
+                    ));
                 }
                 check_clock_lead(&call, now, true_ms)?;
                 self.record_revision(revision.0, at);
@@ -112,7 +120,13 @@ impl Oracle {
                 check_clock_lead(&call, now, true_ms)?;
                 self.check_freshness(&call, min_revision, revision.0, age, at)?;
                 self.check_receipt(&call, revision.0, result)?;
-                self.observations.push(Observation { revision: revision.0, operation: call.operation, result, now, id });
+                self.observations.push(Observation {
+                    revision: revision.0,
+                    operation: call.operation,
+                    result,
+                    now,
+                    id,
+                });
                 self.record_revision(revision.0, at);
                 TransactionStatus::Answered
             }
@@ -131,7 +145,14 @@ impl Oracle {
         Ok(())
     }
 
-    fn check_freshness(&mut self, call: &ClientCall, min_revision: u64, at: u64, age: Duration, now: Duration) -> Result<(), Violation> {
+    fn check_freshness(
+        &mut self,
+        call: &ClientCall,
+        min_revision: u64,
+        at: u64,
+        age: Duration,
+        now: Duration,
+    ) -> Result<(), Violation> {
         let required = match call.operation {
             Operation::Write(_) | Operation::Read(_, Freshness::Linearizable) => min_revision,
             Operation::Read(_, Freshness::AtLeast(revision)) => revision.0,
@@ -152,7 +173,9 @@ impl Oracle {
         let aged = now.checked_sub(age.saturating_add(MAX_HOST_SKEW)).filter(|_| !age.is_zero());
         let required = required.max(aged.map_or(0, |earlier| self.highest_revision_at(earlier)));
         if at < required {
-            return Err(format!("stale: {call:?} was answered from revision {at} with age {age:?}, but must reflect revision {required}"));
+            return Err(format!(
+                "stale: {call:?} was answered from revision {at} with age {age:?}, but must reflect revision {required}"
+            ));
         }
         Ok(())
     }
@@ -161,13 +184,15 @@ impl Oracle {
     fn check_receipt(&self, call: &ClientCall, at: u64, found: u64) -> Result<(), Violation> {
         let Operation::Read(ReadOperation::Receipt { of: call_id }, _) = call.operation else { return Ok(()) };
         match self.transactions.get(&call_id).map(|(_, status)| *status) {
-            Some(TransactionStatus::Committed { revision, .. }) if revision <= at && found != revision => {
-                Err(format!("lost: transaction {call_id} was acknowledged at {revision}, but its receipt at {at} is {found}"))
-            }
+            Some(TransactionStatus::Committed { revision, .. }) if revision <= at && found != revision => Err(format!(
+                "lost: transaction {call_id} was acknowledged at {revision}, but its receipt at {at} is {found}"
+            )),
             Some(TransactionStatus::NotDone | TransactionStatus::Answered) if found != NO_VALUE => {
                 Err(format!("phantom: transaction {call_id} was reported as not done, but is committed at {found}"))
             }
-            None if found != NO_VALUE => Err(format!("phantom: transaction {call_id} was never requested, but is committed at {found}")),
+            None if found != NO_VALUE => {
+                Err(format!("phantom: transaction {call_id} was never requested, but is committed at {found}"))
+            }
             _ => Ok(()),
         }
     }
@@ -187,9 +212,15 @@ impl Oracle {
                 TransactionStatus::NotDone | TransactionStatus::Answered => {
                     return Err(format!("phantom: {id} {write:?} ended as {status:?}, but is committed at {revision}"));
                 }
-                TransactionStatus::Committed { revision: acknowledged_revision, result: acknowledged_result, now: earlier } => {
+                TransactionStatus::Committed {
+                    revision: acknowledged_revision,
+                    result: acknowledged_result,
+                    now: earlier,
+                } => {
                     if (acknowledged_revision, acknowledged_result, earlier) != (revision, result, now) {
-                        return Err(format!("{id} {write:?} ended as {status:?}; found at {revision}: {result}, {now}"));
+                        return Err(format!(
+                            "{id} {write:?} ended as {status:?}; found at {revision}: {result}, {now}"
+                        ));
                     }
                 }
                 TransactionStatus::Open | TransactionStatus::Unknown => {}

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::task::{Context, Poll, Waker};
 
 use raft_store::Node;
-use raft_store::simulation::{RaftStatus, LogPosition};
+use raft_store::simulation::{LogPosition, RaftStatus};
 
 use crate::oracle::Violation;
 
@@ -165,14 +165,20 @@ impl RaftSafetyChecker {
     fn check_leadership(&mut self, id: u64, status: &RaftStatus) -> Result<(), Violation> {
         let leadership = (status.vote.0, status.vote.1);
         if let Some(other) = self.leaders.get(&leadership) {
-            return if *other == id { Ok(()) } else { Err(format!("election: {id} and {other} led in {leadership:?}")) };
+            return if *other == id {
+                Ok(())
+            } else {
+                Err(format!("election: {id} and {other} led in {leadership:?}"))
+            };
         }
         self.leaders.insert(leadership, id);
         self.elections += 1;
         self.newest_leader = Some(id);
         let Some(member) = self.members.get(&id) else { return Ok(()) };
         let purged = status.purged.map_or(0, |at| at.index);
-        for (index, entry) in self.committed.range(purged + 1..).filter(|(_, (at, _))| (at.term, at.leader) < leadership) {
+        for (index, entry) in
+            self.committed.range(purged + 1..).filter(|(_, (at, _))| (at.term, at.leader) < leadership)
+        {
             if member.log.get(index) != Some(entry) {
                 return Err(format!(
                     "leader completeness: node {id} leads in {leadership:?} with {:?} where {entry:?} is committed",
@@ -183,7 +189,13 @@ impl RaftSafetyChecker {
         Ok(())
     }
 
-    fn check_committed(&mut self, id: u64, before: &RaftStatus, status: &RaftStatus, restarted: bool) -> Result<(), Violation> {
+    fn check_committed(
+        &mut self,
+        id: u64,
+        before: &RaftStatus,
+        status: &RaftStatus,
+        restarted: bool,
+    ) -> Result<(), Violation> {
         let index = |at: Option<LogPosition>| at.map_or(0, |at| at.index);
         let upto = index(status.committed).max(index(status.applied));
         let from = if restarted { 0 } else { index(before.committed).max(index(before.applied)) };
@@ -196,7 +208,9 @@ impl RaftSafetyChecker {
         }
         for at in [status.applied, status.committed].into_iter().flatten() {
             if self.committed.get(&at.index).is_some_and(|(known, _)| *known != at) {
-                return Err(format!("committed: node {id} is at {at:?}, which differs from the committed entry at that index"));
+                return Err(format!(
+                    "committed: node {id} is at {at:?}, which differs from the committed entry at that index"
+                ));
             }
         }
         Ok(())

@@ -15,15 +15,15 @@ use tokio::sync::mpsc;
 use turmoil::net::TcpListener;
 use turmoil::{Builder, Sim};
 
-use crate::state::{SimulationState, StartMode, Host, HostJob, FinalChecks, SharedState, CallGuard, run_job};
 use crate::client::ClientPool;
 use crate::connections::Connections;
 use crate::faults::FaultInjector;
 use crate::focus::FaultFocus;
-use crate::host_env::{SimulatedListener, HostEnv, PORT, SimulatedDialer};
-use crate::oracle::{Violation, Oracle};
-use crate::report::{Coverage, Trace};
+use crate::host_env::{HostEnv, PORT, SimulatedDialer, SimulatedListener};
+use crate::oracle::{Oracle, Violation};
 use crate::raft_safety::RaftSafetyChecker;
+use crate::report::{Coverage, Trace};
+use crate::state::{CallGuard, FinalChecks, Host, HostJob, SharedState, SimulationState, StartMode, run_job};
 use crate::sync::SyncCell;
 
 /// The number of hosts, including those that join later.
@@ -70,7 +70,12 @@ fn new_host(index: usize, seed: u64) -> Host {
 }
 
 /// Runs a host's node from startup until the next crash.
-async fn run_host(shared: SharedState, connections: Connections, index: usize, initial_members: usize) -> turmoil::Result {
+async fn run_host(
+    shared: SharedState,
+    connections: Connections,
+    index: usize,
+    initial_members: usize,
+) -> turmoil::Result {
     let listener = TcpListener::bind((Ipv4Addr::UNSPECIFIED, PORT)).await?;
     let (parts, start_mode) = {
         let state = shared.borrow();
@@ -175,11 +180,13 @@ impl SimulatedCluster {
         let name = self.shared.borrow().hosts[index].name.clone();
         let is_registered = std::mem::replace(&mut self.registered[index], true);
         self.shared.borrow_mut().hosts[index].is_up = true;
-        let (shared, connections, initial_members) = (Rc::clone(&self.shared), self.connections.clone(), self.initial_members);
+        let (shared, connections, initial_members) =
+            (Rc::clone(&self.shared), self.connections.clone(), self.initial_members);
         if is_registered {
             self.sim.bounce(name.as_str());
         } else {
-            self.sim.host(name.as_str(), move || run_host(Rc::clone(&shared), connections.clone(), index, initial_members));
+            self.sim
+                .host(name.as_str(), move || run_host(Rc::clone(&shared), connections.clone(), index, initial_members));
         }
     }
 
@@ -303,9 +310,12 @@ impl SimulatedCluster {
             match receipts {
                 Some(receipts) => {
                     self.shared.borrow_mut().coverage.add("ticks-to-heal", tick - start_tick);
-                    let node = self.open_hosts().first().and_then(|index| self.shared.borrow().hosts[*index].node.clone());
-                    let stamps =
-                        node.map(|node| node.outcome_timestamps()).transpose().map_err(|error| format!("cannot read the transaction outcomes: {error}"))?;
+                    let node =
+                        self.open_hosts().first().and_then(|index| self.shared.borrow().hosts[*index].node.clone());
+                    let stamps = node
+                        .map(|node| node.outcome_timestamps())
+                        .transpose()
+                        .map_err(|error| format!("cannot read the transaction outcomes: {error}"))?;
                     return self.shared.borrow_mut().oracle.check_final_state(&receipts, &stamps.unwrap_or_default());
                 }
                 None if tick.is_multiple_of(500) => {
@@ -323,7 +333,8 @@ impl SimulatedCluster {
     /// still the leader.
     fn retire_removed_hosts(&self) {
         let leading = self.open_hosts().into_iter().filter(|index| self.is_leader(*index));
-        let statuses = leading.filter_map(|index| self.shared.borrow().hosts[index].node.clone()).map(|node| node.raft_status());
+        let statuses =
+            leading.filter_map(|index| self.shared.borrow().hosts[index].node.clone()).map(|node| node.raft_status());
         let Some(members) = statuses.max_by_key(|status| status.vote).map(|status| status.members) else { return };
         for host in &mut self.shared.borrow_mut().hosts {
             host.is_removed |= host.is_leaving && !members.contains(&host.id);
@@ -360,7 +371,12 @@ impl SimulatedCluster {
         let state = self.shared.borrow();
         let hosts = state.hosts.iter().enumerate().filter(|(_, host)| host.is_up).map(|(index, host)| {
             let status = host.node.as_ref().map(|node| node.raft_status());
-            format!("\n  {} retired {} proven {:?}: {status:?}", host.name, host.is_removed, state.final_checks.is_live.get(&index))
+            format!(
+                "\n  {} retired {} proven {:?}: {status:?}",
+                host.name,
+                host.is_removed,
+                state.final_checks.is_live.get(&index)
+            )
         });
         format!(
             "after {MAX_HEAL_TICKS} ticks without faults, clients idle {}:{}",

@@ -14,10 +14,10 @@ use tempfile::TempDir;
 use tokio::sync::mpsc;
 
 use crate::client::ClientPool;
-use crate::host_env::HostEnv;
-use crate::operation::{ClientCall, CallOutcome};
-use crate::oracle::{Violation, Oracle};
 use crate::execute::{execute, read_receipts};
+use crate::host_env::HostEnv;
+use crate::operation::{CallOutcome, ClientCall};
+use crate::oracle::{Oracle, Violation};
 use crate::report::{Coverage, Trace};
 use crate::sync::SyncCell;
 
@@ -150,7 +150,10 @@ pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, at: usize, job
             let Some(call) = guard.call else { return };
             {
                 let mut state = shared.borrow_mut();
-                state.trace_line(&format!("call {} at n{} by {}: {:?}", call.id, call.node, call.client, call.operation));
+                state.trace_line(&format!(
+                    "call {} at n{} by {}: {:?}",
+                    call.id, call.node, call.client, call.operation
+                ));
                 state.oracle.record_start(call);
             }
             let outcome = execute(&node.store(), call).await;

@@ -2,7 +2,8 @@
 
 use prost::Message;
 use raft_store_core::{
-    BlindWriteTable, TableDescriptor, Index, IndexId, Marker, MarkerId, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp, UniqueIndex,
+    BlindWriteTable, Index, IndexId, Marker, MarkerId, RecordSet, SetAccessPath, SetId, Table, TableDescriptor,
+    TableId, Timestamp, UniqueIndex,
 };
 
 /// A row with two numbers, whose meaning depends on the table, and an expiry time.

@@ -37,7 +37,8 @@ fn new_block(line: usize, attribute_text: &str) -> CommandBlock {
 /// When the page has no such heading.
 pub fn extract_section(page: &str, heading: &str) -> Result<String> {
     let level = heading.chars().take_while(|character| *character == '#').count();
-    let is_boundary = |line: &str| line.starts_with('#') && line.chars().take_while(|character| *character == '#').count() <= level;
+    let is_boundary =
+        |line: &str| line.starts_with('#') && line.chars().take_while(|character| *character == '#').count() <= level;
     let (mut inside, mut found, mut fenced) = (false, false, false);
     let mut out = String::new();
     for line in page.lines() {
@@ -71,7 +72,9 @@ pub fn parse(page: &str) -> Result<Vec<CommandBlock>> {
                 named.insert((*name).to_owned(), found.clone());
             }
             blocks.push(found);
-        } else if let Some(attribute_text) = line.strip_prefix("<!-- test ").filter(|attribute_text| !attribute_text.contains("-->")) {
+        } else if let Some(attribute_text) =
+            line.strip_prefix("<!-- test ").filter(|attribute_text| !attribute_text.contains("-->"))
+        {
             let mut found = new_block(number + 1, attribute_text);
             let text: Vec<&str> = lines.by_ref().map(|(_, line)| line).take_while(|line| *line != "-->").collect();
             found.text = text.join("\n");
@@ -80,7 +83,11 @@ pub fn parse(page: &str) -> Result<Vec<CommandBlock>> {
             let attribute_text = attribute_text.trim_end_matches("-->");
             let name = parse_attributes(attribute_text).get("run").copied().context("a comment names no block")?;
             let referenced = named.get(name).with_context(|| format!("no block is called {name}"))?;
-            blocks.push(CommandBlock { line: number + 1, hosts: new_block(0, attribute_text).hosts, ..referenced.clone() });
+            blocks.push(CommandBlock {
+                line: number + 1,
+                hosts: new_block(0, attribute_text).hosts,
+                ..referenced.clone()
+            });
         }
     }
     ensure!(!page.contains("```shell test"), "blocks to be run begin with sh");

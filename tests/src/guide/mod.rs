@@ -2,8 +2,8 @@
 //! sandbox of simulated hosts.
 
 pub mod block;
-pub mod script;
 pub mod sandbox;
+pub mod script;
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 use anyhow::{Context as _, Result, bail};
 use tempfile::TempDir;
 
-use crate::{TestCa, ports, program};
+use crate::{TestCa, find_program, ports};
 
 /// The names of the hosts in the guides.
 pub const HOSTS: [&str; 3] = ["iam1", "iam2", "iam3"];
@@ -51,7 +51,8 @@ impl GuideSandbox {
         let dir = TempDir::with_prefix("woad-guide-")?;
         let ca = TestCa::new()?;
         fs::write(dir.path().join("ca.pem"), ca.pem())?;
-        let [https_port, peer_port, voms_port] = [ports::free()?, ports::free()?, ports::free()?].map(|address| address.port());
+        let [https_port, peer_port, voms_port] =
+            [ports::free()?, ports::free()?, ports::free()?].map(|address| address.port());
         let sandbox = Self { dir, https_port, peer_port, voms_port };
         fs::create_dir(sandbox.share_dir())?;
         for name in HOSTS {

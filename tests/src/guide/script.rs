@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 use anyhow::{Result, bail};
 
 use super::block::CommandBlock;
-use super::sandbox::{SandboxHost, GuideSandbox};
+use super::sandbox::{GuideSandbox, SandboxHost};
 use crate::skip_test;
 
 /// Shell code that stands in for host names and for the programs of a real host that a test can't use.

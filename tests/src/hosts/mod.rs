@@ -13,8 +13,8 @@ use std::process::{Child, Command, Output, Stdio};
 use anyhow::{Context as _, Result, ensure};
 use tempfile::TempDir;
 
-use crate::tools::{run_line, find_missing};
-use crate::{AdminClient, TestCa, HttpsEndpoint, eventually, skip_test};
+use crate::tools::{find_missing, run_line};
+use crate::{AdminClient, HttpsEndpoint, TestCa, eventually, skip_test};
 
 const BOOT_SCRIPT: &str = include_str!("boot.sh");
 /// The environment variable that passes the working directory to the re-executed test.
@@ -225,8 +225,7 @@ impl SystemdHost {
     /// When the script fails.
     pub fn run(&self, script: &str) -> Result<String> {
         let output = self.output(script)?;
-        let [stdout, stderr] =
-            [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text).into_owned());
+        let [stdout, stderr] = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text).into_owned());
         ensure!(output.status.success(), "{}: {script}\n{}\n{stdout}{stderr}", self.name, output.status);
         Ok(stdout)
     }

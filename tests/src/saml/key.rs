@@ -9,7 +9,8 @@ use tempfile::TempDir;
 use crate::tools;
 
 /// The elements whose `ID` attribute a signature may refer to.
-const SIGNABLE_ELEMENTS: [&str; 5] = ["Assertion", "Response", "LogoutRequest", "EntitiesDescriptor", "EntityDescriptor"];
+const SIGNABLE_ELEMENTS: [&str; 5] =
+    ["Assertion", "Response", "LogoutRequest", "EntitiesDescriptor", "EntityDescriptor"];
 
 /// Returns whether `run_xmlsec1` is installed.
 #[must_use]

@@ -55,8 +55,13 @@ pub fn entity_descriptor(number: usize, keys: &[&SamlKey], categories: &[&str]) 
 ///
 /// # Errors
 /// When `xmlsec1` fails.
-pub fn federation_metadata(signer: &SamlKey, entities: impl IntoIterator<Item = String>, valid_seconds: i64) -> Result<String> {
-    let (signature, valid_until, entities) = (signature_template("all"), format_instant(valid_seconds), entities.into_iter().collect::<String>());
+pub fn federation_metadata(
+    signer: &SamlKey,
+    entities: impl IntoIterator<Item = String>,
+    valid_seconds: i64,
+) -> Result<String> {
+    let (signature, valid_until, entities) =
+        (signature_template("all"), format_instant(valid_seconds), entities.into_iter().collect::<String>());
     signer.sign(&format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
 <md:EntitiesDescriptor xmlns:md="urn:oasis:names:tc:SAML:2.0:metadata" ID="all" validUntil="{valid_until}">

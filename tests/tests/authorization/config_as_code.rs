@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::{Client, ExternalProgram, eventually, program, quick_or_full};
+use woad_tests::{Client, ExternalProgram, eventually, find_program, quick_or_full};
 
-use crate::fixture::{TIMEOUT, Fixture};
+use crate::fixture::{Fixture, TIMEOUT};
 
 const SECRET: &str = "a secret of the to-do list, long enough";
 const NO_CHANGES: &str = "nothing to change\n";
@@ -18,15 +18,19 @@ impl Fixture {
     }
 
     fn assert_config_rejected(&self, args: &str, text: &str, expected_error: &str) -> Result<()> {
-        let message =
-            self.run_config(args, text).err().with_context(|| format!("{args} is not refused: {expected_error}"))?.to_string();
+        let message = self
+            .run_config(args, text)
+            .err()
+            .with_context(|| format!("{args} is not refused: {expected_error}"))?
+            .to_string();
         ensure!(message.contains(expected_error) && !message.contains(SECRET), "{message}");
         Ok(())
     }
 
     /// Returns the JSON output of `plan` or `drift`, regardless of the exit code.
     fn config_steps(&self, command: &str, text: &str) -> Result<Value> {
-        let (socket, file) = (self.cluster.nodes[self.admin_node].data_dir().join("woad.sock"), self.write_file("realm.yaml", text)?);
+        let (socket, file) =
+            (self.cluster.nodes[self.admin_node].data_dir().join("woad.sock"), self.write_file("realm.yaml", text)?);
         let mut woadctl = std::process::Command::new(find_program("woadctl")?);
         let output = woadctl
             .arg("--socket")
@@ -68,7 +72,11 @@ async fn plan_is_empty_after_apply_and_the_existing_secret_works() -> Result<()>
     ensure!(!exported.contains(SECRET));
     let events = async || {
         anyhow::Ok(
-            fixture.admin_request("GET", "/configuration/sections/realm", &Value::Null).await?.expect_status(200)?.json()?["position"]
+            fixture
+                .admin_request("GET", "/configuration/sections/realm", &Value::Null)
+                .await?
+                .expect_status(200)?
+                .json()?["position"]
                 .take(),
         )
     };
@@ -89,7 +97,7 @@ async fn plan_is_empty_after_apply_and_the_existing_secret_works() -> Result<()>
     ensure!(fixture.run_config("plan main", &changed)? == NO_CHANGES && fixture.accepts_secret(SECRET).await?);
     let another = SECRET.to_uppercase();
     fixture.write_file("todo.secret", &another)?;
-    ensure!(fixture.run_config("apply main", &changed)?.contains("secret: is written"));
+    ensure!(fixture.run_config("apply main", &changed)?.contains("secret: will be written"));
     ensure!(fixture.accepts_secret(&another).await? && !fixture.accepts_secret(SECRET).await?);
 
     for (old, new, expected_error) in [
@@ -98,7 +106,7 @@ async fn plan_is_empty_after_apply_and_the_existing_secret_works() -> Result<()>
         ("{file: campus.secret}", SECRET, "by reference"),
         ("{file: todo.secret}", "{env: WOAD_NOT_SET}", "WOAD_NOT_SET is not set"),
         ("[client_credentials]", "[magic]", "grant_types"),
-        ("roles:", "rolls:", "none of the sections"),
+        ("roles:", "rolls:", "unknown section rolls; the sections are"),
         ("groups: [lab/editors]", "groups: [lab/nobody]", "lab/nobody"),
         ("  lab: {", "  lab/editors: {", "duplicate"),
     ] {
@@ -136,13 +144,20 @@ async fn manual_change_is_reported_with_its_author_and_not_overwritten() -> Resu
     let renamed = text.replace("To-do list", "Tasks");
     let id = fixture.config_steps("plan", &renamed)?["id"].as_str().context("no id")?.to_owned();
     ensure!(fixture.run_config("drift main", &renamed)? == "no drift\n");
-    fixture.admin_request("PATCH", "/clients/todo", &json!({ "client_uri": "https://todo.example/" })).await?.expect_status(200)?;
+    fixture
+        .admin_request("PATCH", "/clients/todo", &json!({ "client_uri": "https://todo.example/" }))
+        .await?
+        .expect_status(200)?;
     let drift = fixture.config_steps("drift", &text)?;
     let author = drift["steps"][0]["author"][0].as_str().unwrap_or_default();
     ensure!(drift["steps"][0]["changes"][0]["field"] == "client_uri" && author.starts_with("operator "), "{drift}");
-    fixture.assert_config_rejected("drift main", &text, "1 to see to")?;
+    fixture.assert_config_rejected("drift main", &text, "issues to resolve: 1")?;
     fixture.assert_config_rejected("apply main", &renamed, "--overwrite")?;
-    fixture.assert_config_rejected(&format!("apply main --overwrite --plan {id}"), &renamed, "since that plan was made")?;
+    fixture.assert_config_rejected(
+        &format!("apply main --overwrite --plan {id}"),
+        &renamed,
+        "since that plan was created",
+    )?;
     // Once the files include the manual change, it no longer blocks an apply.
     let with_manual_change =
         renamed.replace("    allow_introspection", "    client_uri: https://todo.example/\n    allow_introspection");
@@ -159,7 +174,10 @@ async fn manual_change_is_reported_with_its_author_and_not_overwritten() -> Resu
     // Manual changes between an export and the first apply are protected too.
     fixture.woadctl("group create main atlas")?;
     let exported = fixture.woadctl("config export main")?;
-    fixture.admin_request("PATCH", "/groups/name:atlas", &json!({ "description": "by hand" })).await?.expect_status(200)?;
+    fixture
+        .admin_request("PATCH", "/groups/name:atlas", &json!({ "description": "by hand" }))
+        .await?
+        .expect_status(200)?;
     fixture.assert_config_rejected("apply main", &exported, "--overwrite")?;
     let late = json!({ "items": [{ "section": "groups", "name": "atlas", "fields": {}, "seen": "0" }] });
     let late = fixture.admin_request("POST", "/configuration/apply", &late).await?.expect_status(200)?.body;
@@ -171,8 +189,10 @@ async fn manual_change_is_reported_with_its_author_and_not_overwritten() -> Resu
 async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() -> Result<()> {
     let mut fixture = Fixture::new(3).await?;
     let ci = json!({ "client_name": "CI", "grant_types": ["client_credentials"], "scope": "iam:admin.read iam:admin.write" });
-    let robot =
-        fixture.realm.create_client_from(&fixture.cluster.nodes[0].admin, &json!({ "client_id": "ci", "client": ci })).await?;
+    let robot = fixture
+        .realm
+        .create_client_from(&fixture.cluster.nodes[0].admin, &json!({ "client_id": "ci", "client": ci }))
+        .await?;
     let count = quick_or_full(250, 10_000);
     let mut text =
         "realm: {issuer: 'https://other.example/'}\nsettings: {access_token_alg: RS256}\nclients:\n".to_owned();
@@ -180,7 +200,8 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
     for number in 0..count {
         writeln!(text, "  c{number:05}: {{client_name: Robot {number}, grant_types: [client_credentials]}}")?;
     }
-    let (file, trusted) = (fixture.write_file("many.yaml", &text)?, fixture.write_file("woad.pem", fixture.cluster.ca.pem())?);
+    let (file, trusted) =
+        (fixture.write_file("many.yaml", &text)?, fixture.write_file("woad.pem", fixture.cluster.ca.pem())?);
     let apply = |token: &str, realm: &str| {
         let args = ["config", "apply", realm, "--url", &fixture.realm.issuer, "--delete", "--file"];
         anyhow::Ok(
@@ -193,9 +214,13 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
         )
     };
     let https = fixture.cluster.nodes[2].https.clone();
-    let token = async |scope| anyhow::Ok(woad_tests::TokenSet::from_response(https.request_token(&robot, scope).await?)?.access);
+    let token = async |scope| {
+        anyhow::Ok(woad_tests::TokenSet::from_response(https.request_token(&robot, scope).await?)?.access)
+    };
     let (read_token, write_token) = (token("iam:admin.read").await?, token("iam:admin.write").await?);
-    for (token, realm) in [(&https.obtain_token(&fixture.todo).await?, "main"), (&read_token, "main"), (&write_token, "other")] {
+    for (token, realm) in
+        [(&https.obtain_token(&fixture.todo).await?, "main"), (&read_token, "main"), (&write_token, "other")]
+    {
         let refused = apply(token, realm)?.output(TIMEOUT).await.err().context("not refused")?.to_string();
         ensure!(refused.contains("exit status: 1"), "{refused}");
     }
@@ -203,8 +228,13 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
 
     let (first, again) = (apply(&write_token, "main")?.spawn()?, apply(&write_token, "main")?);
     let without_itself = apply(&write_token, "main")?;
-    let has_begun =
-        async || fixture.admin_request("GET", "/clients/c00003", &Value::Null).await.ok().filter(|response| response.status == 200);
+    let has_begun = async || {
+        fixture
+            .admin_request("GET", "/clients/c00003", &Value::Null)
+            .await
+            .ok()
+            .filter(|response| response.status == 200)
+    };
     eventually("it has begun", quick_or_full(1, 4) * TIMEOUT, has_begun).await?;
     drop(first);
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
@@ -213,7 +243,9 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
     fixture.cluster.nodes[leader].wait_until_ready().await?;
     let output = again.output(6 * TIMEOUT).await?;
     ensure!(
-        output.contains("access_token_alg: stays") && output.contains("issuer: stays") && output.contains("- clients todo"),
+        output.contains("access_token_alg: stays")
+            && output.contains("issuer: stays")
+            && output.contains("- clients todo"),
         "{output}"
     );
 
@@ -275,7 +307,7 @@ async fn failing_change_writes_nothing_and_a_file_can_rename_a_group() -> Result
     let renamed = renamed.replace("{groups: [lhc/exp]", "{groups: [lhc/exp, lhc]");
     let output = fixture.run_config("apply main", &renamed)?;
     ensure!(
-        output.contains(r#"name: "cms" -> "lhc/exp""#) && output.contains("0 to make, 2 to change, 0 to delete"),
+        output.contains(r#"name: "cms" -> "lhc/exp""#) && output.contains("0 to create, 2 to change, 0 to delete"),
         "{output}"
     );
     ensure!(output.contains("and join lhc with its roles and denials"), "{output}");
@@ -341,7 +373,7 @@ async fn change_above_the_usual_request_size_is_validated_as_a_whole() -> Result
             )?;
         }
         fixture.assert_config_rejected("apply main --delete", &text, expected_error)?;
-        ensure!(fixture.run_config("plan main --no-simulation", &text)?.contains("waits for another step"));
+        ensure!(fixture.run_config("plan main --no-simulation", &text)?.contains("depends on another step"));
     }
     ensure!(fixture.woadctl("config export main")? == before);
     fixture.cluster.finish().await
@@ -351,7 +383,11 @@ async fn change_above_the_usual_request_size_is_validated_as_a_whole() -> Result
 async fn a_plan_and_a_dry_run_reject_a_policy_that_names_a_missing_group() -> Result<()> {
     let fixture = setup_realm_with_member().await?;
     let expected_error = r#"p.cedar: line 1: Group::"nobody" does not exist"#;
-    fixture.assert_config_rejected("plan main", &CMS_CONFIG.replace(r#"Group::"cms/prod""#, r#"Group::"nobody""#), expected_error)?;
+    fixture.assert_config_rejected(
+        "plan main",
+        &CMS_CONFIG.replace(r#"Group::"cms/prod""#, r#"Group::"nobody""#),
+        expected_error,
+    )?;
     let file = fixture.write_file("p.cedar", r#"forbid (principal in Group::"nobody", action, resource);"#)?;
     let dry_run = fixture.woadctl(&format!("app-policy save main todo --dry-run --file {}", file.display()));
     let error = dry_run.err().context("the dry run passes")?.to_string();

@@ -4,10 +4,11 @@ use anyhow::{Result, ensure};
 use http::Method;
 use serde_json::{Value, json};
 use woad_tests::{
-    HttpResponse, TestApplication, Browser, ExternalProgram, ClientType, TestUser, eventually, free_address, skip_test, find_python, quick_or_full,
+    Browser, ClientType, ExternalProgram, HttpResponse, TestApplication, TestUser, eventually, find_python,
+    free_address, quick_or_full, skip_test,
 };
 
-use crate::fixture::{TIMEOUT, Fixture};
+use crate::fixture::{Fixture, TIMEOUT};
 
 /// Creates a realm with the roles and policies of the to-do list. Returns the fixture and the application's access
 /// token.
@@ -23,7 +24,12 @@ async fn setup_todo_list(nodes: usize) -> Result<(Fixture, String)> {
     Ok((fixture, token))
 }
 
-async fn post_authzen(fixture: &Fixture, index: usize, (token, path): (&str, &str), body: &Value) -> Result<HttpResponse> {
+async fn post_authzen(
+    fixture: &Fixture,
+    index: usize,
+    (token, path): (&str, &str),
+    body: &Value,
+) -> Result<HttpResponse> {
     let endpoint = &fixture.cluster.nodes[index].https;
     let request =
         endpoint.request(Method::POST, &format!("/access/v1/{path}")).bearer_auth(token).header("x-request-id", "r 1");
@@ -42,7 +48,9 @@ fn evaluation_request(user: &TestUser, action: &str, resource: &Value) -> Value 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
     let (fixture, token) = setup_todo_list(1).await?;
-    let post = async |path: &str, body: &Value| post_authzen(&fixture, 0, (&token, path), body).await?.expect_status(200)?.json();
+    let post = async |path: &str, body: &Value| {
+        post_authzen(&fixture, 0, (&token, path), body).await?.expect_status(200)?.json()
+    };
     let mut users = Vec::new();
     // The expected decisions are for: create, update another user's item, update their own, delete another user's item,
     // delete their own.
@@ -95,10 +103,18 @@ async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
     ensure!(found.len() == 2 && [0, 2].iter().all(|index| found.contains(&json!(users[*index].id))), "{found:?}");
 
     let other = fixture.cluster.create_client(0, &fixture.realm, "other").await?;
-    let other = post_authzen(&fixture, 0, (&fixture.cluster.nodes[0].https.obtain_token(&other).await?, "evaluation"), &deleting).await?;
+    let other = post_authzen(
+        &fixture,
+        0,
+        (&fixture.cluster.nodes[0].https.obtain_token(&other).await?, "evaluation"),
+        &deleting,
+    )
+    .await?;
     ensure!(other.json()?["context"]["reason"] == "no_policies" && other.header("x-request-id") == "r 1", "{other:?}");
     post_authzen(&fixture, 0, ("none", "evaluation"), &deleting).await?.expect_status(401)?;
-    post_authzen(&fixture, 0, (&token, "evaluation"), &json!({ "subject": deleting["subject"] })).await?.expect_status(400)?;
+    post_authzen(&fixture, 0, (&token, "evaluation"), &json!({ "subject": deleting["subject"] }))
+        .await?
+        .expect_status(400)?;
     let metadata = fixture.cluster.nodes[0].https.get("/.well-known/authzen-configuration").await?.json()?;
     ensure!(metadata["access_evaluation_endpoint"].as_str().is_some_and(|url| url.ends_with("/access/v1/evaluation")));
     ensure!(fixture.woadctl("access main --role todo/editor --csv")?.lines().count() == 5);
@@ -116,12 +132,19 @@ async fn assert_sample_routes_protected(fixture: &Fixture, mira: &TestUser) -> R
         .env("CLIENT_SECRET", &fixture.todo.secret)
         .env("PORT", address.port().to_string())
         .spawn()?;
-    let portal = TestApplication::register(&third_node.admin, &fixture.realm, "portal", ClientType::Confidential).await?;
+    let portal =
+        TestApplication::register(&third_node.admin, &fixture.realm, "portal", ClientType::Confidential).await?;
     let mut browser = Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer);
     let token = portal.sign_in(&mut browser, &third_node.https, mira, "openid").await?.access;
-    post_authzen(fixture, 2, (&token, "evaluation"), &evaluation_request(mira, "can_read_todos", &todo_resource("mira"))).await?.expect_status(403)?;
-    eventually("the application listens", TIMEOUT, async || tokio::net::TcpStream::connect(address).await.ok())
-        .await?;
+    post_authzen(
+        fixture,
+        2,
+        (&token, "evaluation"),
+        &evaluation_request(mira, "can_read_todos", &todo_resource("mira")),
+    )
+    .await?
+    .expect_status(403)?;
+    eventually("the application listens", TIMEOUT, async || tokio::net::TcpStream::connect(address).await.ok()).await?;
     let client = reqwest::Client::builder().no_proxy().build()?;
     for (command, expected) in [("grant", [200, 200, 200]), ("withdraw", [200, 403, 403])] {
         fixture.woadctl(&format!("app-role {command} main todo/editor --user mira"))?;
@@ -145,8 +168,10 @@ async fn role_revoked_on_one_node_is_denied_on_another_immediately() -> Result<(
     let (mut fixture, token) = setup_todo_list(3).await?;
     let mira = fixture.create_user("mira").await?;
     assert_sample_routes_protected(&fixture, &mira).await?;
-    let (create_request, role_assignment) =
-        (evaluation_request(&mira, "can_create_todo", &todo_resource("mira")), json!({ "role": "todo/editor", "user": "mira" }));
+    let (create_request, role_assignment) = (
+        evaluation_request(&mira, "can_create_todo", &todo_resource("mira")),
+        json!({ "role": "todo/editor", "user": "mira" }),
+    );
     let may = async || {
         anyhow::Ok(post_authzen(&fixture, 2, (&token, "evaluation"), &create_request).await?.expect_status(200)?.json()?["decision"].take())
     };

@@ -9,9 +9,11 @@ use futures::future::try_join_all;
 use serde_json::{Value, json};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
-use woad_tests::{ExternalProgram, WebhookServer, Node, ScimClient, eventually, free_address, skip_test, find_python, quick_or_full};
+use woad_tests::{
+    ExternalProgram, Node, ScimClient, WebhookServer, eventually, find_python, free_address, quick_or_full, skip_test,
+};
 
-use crate::fixture::{TIMEOUT, Fixture};
+use crate::fixture::{Fixture, TIMEOUT};
 
 /// Creates a webhook subscription for user events and returns its signing key.
 fn create_webhook(fixture: &Fixture, address: SocketAddr) -> Result<String> {
@@ -21,7 +23,11 @@ fn create_webhook(fixture: &Fixture, address: SocketAddr) -> Result<String> {
     Ok(key)
 }
 
-async fn wait_for_subscriptions(fixture: &Fixture, description: &str, condition: impl Fn(&Value) -> bool) -> Result<()> {
+async fn wait_for_subscriptions(
+    fixture: &Fixture,
+    description: &str,
+    condition: impl Fn(&Value) -> bool,
+) -> Result<()> {
     let check = async || {
         let all = fixture.admin_request("GET", "/receivers", &Value::Null).await.ok()?.json().ok()?;
         all["receivers"].as_array()?.iter().all(&condition).then_some(())
@@ -36,8 +42,10 @@ async fn create_user(fixture: &Fixture, index: usize, name: &str) -> Result<woad
 
 /// Returns the events that the example receiver accepts from the recorded requests, without duplicates.
 async fn verify_webhooks(fixture: &Fixture, hook: &WebhookServer, key: &str) -> Result<Vec<Value>> {
-    let (python, file) =
-        (find_python().context("no Python")?, fixture.write_file("requests.json", &json!(hook.requests()).to_string())?);
+    let (python, file) = (
+        find_python().context("no Python")?,
+        fixture.write_file("requests.json", &json!(hook.requests()).to_string())?,
+    );
     Ok(serde_json::from_str(
         &ExternalProgram::python(&python, "webhooks_verified.py").arg(key).arg(file).output(TIMEOUT).await?,
     )?)
@@ -64,15 +72,27 @@ async fn subscriptions_catch_up_in_order_after_an_outage_although_the_leader_is_
     ))?;
     let (count, mut user_ids) = (quick_or_full(9, 300), Vec::new());
     for number in 0..count {
-        user_ids.push(create_user(&fixture, number % 3, &format!("p{number}")).await?.expect_status(201)?.json()?["id"].take());
-        fixture.admin_request("PUT", &format!("/groups/name:cms/members/name:p{number}"), &Value::Null).await?.expect_status(200)?;
+        user_ids.push(
+            create_user(&fixture, number % 3, &format!("p{number}")).await?.expect_status(201)?.json()?["id"].take(),
+        );
+        fixture
+            .admin_request("PUT", &format!("/groups/name:cms/members/name:p{number}"), &Value::Null)
+            .await?
+            .expect_status(200)?;
     }
     user_ids.push(create_user(&fixture, 0, "outsider").await?.expect_status(201)?.json()?["id"].take());
-    wait_for_subscriptions(&fixture, "both have failed", |subscription| subscription["state"] == "failing" && subscription["answer"].is_string())
-        .await?;
+    wait_for_subscriptions(&fixture, "both have failed", |subscription| {
+        subscription["state"] == "failing" && subscription["answer"].is_string()
+    })
+    .await?;
 
-    let hook =
-        WebhookServer::start(hook_address, &fixture.external_ca, fixture.dir.path(), Duration::from_millis(quick_or_full(100, 10))).await?;
+    let hook = WebhookServer::start(
+        hook_address,
+        &fixture.external_ca,
+        fixture.dir.path(),
+        Duration::from_millis(quick_or_full(100, 10)),
+    )
+    .await?;
     let _service = ExternalProgram::python(&python, "scim_service.py")
         .arg(fixture.dir.path())
         .args([
@@ -102,8 +122,10 @@ async fn subscriptions_catch_up_in_order_after_an_outage_although_the_leader_is_
     fixture.admin_request("DELETE", "/users/name:p1", &Value::Null).await?.expect_status(204)?;
     expected.retain(|item| !["\"p0\" true", "\"p1\" true"].contains(&item.as_str()));
     expected.insert("\"p0\" false".to_owned());
-    eventually("who left is switched off", TIMEOUT, async || list_scim_users(&service).await.filter(|all| *all == expected))
-        .await?;
+    eventually("who left is switched off", TIMEOUT, async || {
+        list_scim_users(&service).await.filter(|all| *all == expected)
+    })
+    .await?;
     wait_for_subscriptions(&fixture, "nothing waits", |subscription| subscription["behind"] == 0).await?;
     let events = verify_webhooks(&fixture, &hook, &key).await?;
     let created: Vec<&Value> =
@@ -137,7 +159,8 @@ async fn concurrent_creates_of_one_user_emit_one_event_whose_signature_matches_o
     let hook = WebhookServer::start(address, &fixture.external_ca, fixture.dir.path(), Duration::ZERO).await?;
     let key = create_webhook(&fixture, address)?;
     let node = &fixture.cluster.nodes[0];
-    let scim = ScimClient::connect(&node.https, &ScimClient::register_client(&node.admin, &fixture.realm).await?).await?;
+    let scim =
+        ScimClient::connect(&node.https, &ScimClient::register_client(&node.admin, &fixture.realm).await?).await?;
     let zoe =
         json!({ "schemas": ["urn:ietf:params:scim:schemas:core:2.0:User"], "userName": "zoe", "displayName": "Zoë" });
     let responses = try_join_all((0..100).map(|_| scim.send(http::Method::POST, "/Users", Some(&zoe)))).await?;
@@ -180,7 +203,8 @@ async fn a_leader_without_a_quorum_sends_nothing() -> Result<()> {
             tokio::spawn(relay(next, hook_address));
         }
     });
-    let is_cut_off = async || (fixture.admin_request("GET", "/receivers", &Value::Null).await.ok()?.status == 503).then_some(());
+    let is_cut_off =
+        async || (fixture.admin_request("GET", "/receivers", &Value::Null).await.ok()?.status == 503).then_some(());
     eventually("the leader has no quorum", TIMEOUT, is_cut_off).await?;
 
     // This is longer than the retry delay, and longer than a deposed leader keeps its jobs running.

@@ -6,7 +6,9 @@ use std::time::Duration;
 use anyhow::Result;
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use woad_tests::{HttpResponse, TestCa, Client, Cluster, LoadBalancer, TestUser, Realm, ClusterSetup, program, tools};
+use woad_tests::{
+    Client, Cluster, ClusterSetup, HttpResponse, LoadBalancer, Realm, TestCa, TestUser, find_program, tools,
+};
 
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(90);
 

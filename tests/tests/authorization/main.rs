@@ -4,7 +4,7 @@
 mod config_as_code;
 mod decisions;
 mod events;
-mod verifier_libraries;
+mod fixture;
 mod sites;
 mod tokens;
-mod fixture;
+mod verifier_libraries;

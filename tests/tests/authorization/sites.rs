@@ -5,15 +5,16 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::{TestApplication, Browser, ExternalProgram, ClientType, PASSWORD, TokenSet, free_address, tools};
+use woad_tests::{Browser, ClientType, ExternalProgram, PASSWORD, TestApplication, TokenSet, free_address, tools};
 
-use crate::fixture::{TIMEOUT, Fixture};
+use crate::fixture::{Fixture, TIMEOUT};
 
 /// Runs a script that trusts the CAs of the nodes and of the other servers. Returns its last line of output as JSON.
 async fn run_script(fixture: &Fixture, script: &str, mut input: Value) -> Result<Value> {
     let install = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts/python.sh");
     let python = PathBuf::from(tools::run(&install.to_string_lossy(), &["tests/sites-requirements.txt"])?.trim());
-    let trusted = fixture.write_file("authorities.pem", &[fixture.cluster.ca.pem(), fixture.external_ca.pem()].concat())?;
+    let trusted =
+        fixture.write_file("authorities.pem", &[fixture.cluster.ca.pem(), fixture.external_ca.pem()].concat())?;
     (input["folder"], input["issuer"]) = (json!(fixture.dir.path()), json!(fixture.realm.issuer));
     let script = ExternalProgram::python(&python, script).arg(input.to_string()).env("REQUESTS_CA_BUNDLE", trusted);
     Ok(serde_json::from_str(script.output(2 * TIMEOUT).await?.lines().last().context("no output")?)?)
@@ -31,14 +32,17 @@ async fn rucio_accepts_a_user_token_and_obtains_its_own() -> Result<()> {
         let page = browser.open(&portal.authorization_url("openid profile", &[("audience", audience)])).await?;
         let page = browser.log_in(page, "mira", PASSWORD).await?;
         tokens.push(
-            TokenSet::from_response(portal.redeem_code(&node.https, &portal.extract_code(&browser.approve_consent(page).await?)?).await?)?.access,
+            TokenSet::from_response(
+                portal.redeem_code(&node.https, &portal.extract_code(&browser.approve_consent(page).await?)?).await?,
+            )?
+            .access,
         );
     }
-    let input =
-        json!({ "client_id": fixture.todo.id, "client_secret": fixture.todo.secret, "subject": mira.id, "tokens": tokens });
+    let input = json!({ "client_id": fixture.todo.id, "client_secret": fixture.todo.secret, "subject": mira.id, "tokens": tokens });
     let result = run_script(&fixture, "rucio_server.py", input).await?;
     ensure!(result["answers"] == json!([200, 401]), "{}", result["answers"]);
-    let own = node.https.introspect(&fixture.todo, result["own"].as_str().context("no token of its own")?).await?.json()?;
+    let own =
+        node.https.introspect(&fixture.todo, result["own"].as_str().context("no token of its own")?).await?.json()?;
     ensure!(own["scope"] == "storage.read:/data", "{own}");
     fixture.cluster.finish().await
 }
@@ -63,7 +67,10 @@ async fn keystone_admits_the_members_of_a_group() -> Result<()> {
         format!("https://localhost:{port}/v3/OS-FEDERATION/identity_providers/woad/protocols/openid/auth/redirect_uri");
     let client = fixture
         .realm
-        .create_client_from(&fixture.cluster.nodes[0].admin, &TestApplication::registration_body("keystone", ClientType::Confidential, &callback))
+        .create_client_from(
+            &fixture.cluster.nodes[0].admin,
+            &TestApplication::registration_body("keystone", ClientType::Confidential, &callback),
+        )
         .await?;
     fixture.external_ca.issue(&["localhost"], fixture.dir.path())?;
     let guide = include_str!("../../../docs/integrations.md");

@@ -4,7 +4,7 @@ use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
-use woad_tests::{TestApplication, Browser, ClientType, quick_or_full};
+use woad_tests::{Browser, ClientType, TestApplication, quick_or_full};
 
 use crate::fixture::Fixture;
 
@@ -32,17 +32,30 @@ async fn token_contains_only_the_roles_for_its_audience() -> Result<()> {
             fixture.cluster.create_client(0, &fixture.realm, &format!("app{number}")).await?.id
         };
         for role in (0..20).map(|role| format!("{id}/{id}-role-{role:02}")) {
-            fixture.admin_request("PUT", &format!("/application-roles?role={role}"), &json!({})).await?.expect_status(204)?;
+            fixture
+                .admin_request("PUT", &format!("/application-roles?role={role}"), &json!({}))
+                .await?
+                .expect_status(204)?;
             all.push(role);
         }
     }
-    fixture.admin_request("PUT", "/application-roles?role=staff", &json!({ "includes": all })).await?.expect_status(204)?;
+    fixture
+        .admin_request("PUT", "/application-roles?role=staff", &json!({ "includes": all }))
+        .await?
+        .expect_status(204)?;
     fixture.woadctl("app-role grant main staff --user mira")?;
     let token = portal.sign_in(&mut browser, &node.https, &mira, "openid").await?.access;
     let own: Vec<String> = (0..20).map(|role| format!("portal-role-{role:02}")).collect();
-    ensure!(decode_claims(&token)?["roles"] == json!(own) && token.len() < NGINX_MAX_HEADER_BYTES / 4, "{}", decode_claims(&token)?);
+    ensure!(
+        decode_claims(&token)?["roles"] == json!(own) && token.len() < NGINX_MAX_HEADER_BYTES / 4,
+        "{}",
+        decode_claims(&token)?
+    );
 
-    fixture.admin_request("PATCH", "", &json!({ "settings": { "default_profile": "kc" } })).await?.expect_status(200)?;
+    fixture
+        .admin_request("PATCH", "", &json!({ "settings": { "default_profile": "kc" } }))
+        .await?
+        .expect_status(200)?;
     let keycloak = decode_claims(&portal.sign_in(&mut browser, &node.https, &mira, "openid").await?.access)?;
     ensure!(keycloak["resource_access"] == json!({ "portal": { "roles": own } }), "{keycloak}");
     ensure!(keycloak["realm_access"]["roles"] == json!(["staff"]), "{keycloak}");

@@ -9,12 +9,12 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::process::{Child, ChildStdout};
 use woad_tests::{
-    TestApplication, Browser, Client, ExternalProgram, ClientType, TokenSet, eventually, free_address, skip_test, program, find_python,
-    quick_or_full, tools,
+    Browser, Client, ClientType, ExternalProgram, TestApplication, TokenSet, eventually, find_program, find_python,
+    free_address, quick_or_full, skip_test, tools,
 };
 use woad_verify::{Request, Settings, Verifier};
 
-use crate::fixture::{TIMEOUT, Fixture};
+use crate::fixture::{Fixture, TIMEOUT};
 
 const AUDIENCE: &str = "https://storage.example.org";
 const DAY_SECONDS: u64 = 86_400;
@@ -49,12 +49,18 @@ impl VerifierPair {
             Settings::new(issuer, AUDIENCE, id, secret),
         );
         let mut long_cache_settings = default_settings.clone();
-        [long_cache_settings.max_list_age, long_cache_settings.max_keys_age] = [Duration::from_secs(2 * DAY_SECONDS); 2];
+        [long_cache_settings.max_list_age, long_cache_settings.max_keys_age] =
+            [Duration::from_secs(2 * DAY_SECONDS); 2];
         let mut python = with_verifier_wheel(fixture, ExternalProgram::python(python, "token_checker.py"))?
             .args([issuer, AUDIENCE, id, secret])
             .spawn_piped()?;
         let python_output = BufReader::new(python.stdout.take().context("no output")?);
-        Ok(Self { default_verifier: Verifier::new(default_settings, http.clone()), long_cache_verifier: Verifier::new(long_cache_settings, http), python, python_output })
+        Ok(Self {
+            default_verifier: Verifier::new(default_settings, http.clone()),
+            long_cache_verifier: Verifier::new(long_cache_settings, http),
+            python,
+            python_output,
+        })
     }
 
     async fn query_python(&mut self, request: &Value) -> Result<Value> {
@@ -65,9 +71,14 @@ impl VerifierPair {
     }
 
     async fn refresh(&mut self, should_succeed: bool) -> Result<()> {
-        let (rust_result, python_result) =
-            (self.default_verifier.refresh().await.and(self.long_cache_verifier.refresh().await), self.query_python(&Value::Null).await?);
-        ensure!(rust_result.is_ok() == should_succeed && python_result == should_succeed, "Rust: {rust_result:?}, Python: {python_result}");
+        let (rust_result, python_result) = (
+            self.default_verifier.refresh().await.and(self.long_cache_verifier.refresh().await),
+            self.query_python(&Value::Null).await?,
+        );
+        ensure!(
+            rust_result.is_ok() == should_succeed && python_result == should_succeed,
+            "Rust: {rust_result:?}, Python: {python_result}"
+        );
         Ok(())
     }
 
@@ -89,7 +100,10 @@ impl VerifierPair {
             (Ok(_), ..) => json!("passed"),
         };
         let python_result = self.query_python(case).await?;
-        ensure!(rust_result == case["expected"] && python_result == rust_result, "Rust: {rust_result}, Python: {python_result}, of {case}");
+        ensure!(
+            rust_result == case["expected"] && python_result == rust_result,
+            "Rust: {rust_result}, Python: {python_result}, of {case}"
+        );
         Ok(())
     }
 
@@ -102,7 +116,12 @@ impl VerifierPair {
 
     /// Checks that a token stays valid after `revocation` until the revocation list is refreshed, and is rejected
     /// afterwards.
-    async fn assert_revoked_after(&mut self, token: &str, name: &str, revocation: impl Future<Output = Result<()>>) -> Result<()> {
+    async fn assert_revoked_after(
+        &mut self,
+        token: &str,
+        name: &str,
+        revocation: impl Future<Output = Result<()>>,
+    ) -> Result<()> {
         self.refresh(true).await?;
         revocation.await.context(name.to_owned())?;
         self.assert_result(token, "passed", json!({ "name": name })).await?;
@@ -120,9 +139,14 @@ async fn sign_in_new_user(fixture: &Fixture, portal: &TestApplication, name: &st
     let (user, mut browser) =
         (fixture.create_user(name).await?, Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer));
     fixture.woadctl(&format!("member add main cms {name}"))?;
-    let page = browser.open(&portal.authorization_url("openid offline_access wlcg.groups", &[("audience", AUDIENCE)])).await?;
+    let page =
+        browser.open(&portal.authorization_url("openid offline_access wlcg.groups", &[("audience", AUDIENCE)])).await?;
     let page = browser.log_in(page, name, &user.password).await?;
-    TokenSet::from_response(portal.redeem_code(&fixture.cluster.nodes[0].https, &portal.extract_code(&browser.approve_consent(page).await?)?).await?)
+    TokenSet::from_response(
+        portal
+            .redeem_code(&fixture.cluster.nodes[0].https, &portal.extract_code(&browser.approve_consent(page).await?)?)
+            .await?,
+    )
 }
 
 /// Checks every way of revoking a token, each performed on the first node.
@@ -130,24 +154,38 @@ async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut Verifie
     let (first, run_woadctl) = (&fixture.cluster.nodes[0], async |words: &str| fixture.woadctl(words).map(drop));
     let robot = fixture.cluster.create_client(0, &fixture.realm, "robot").await?;
     let (one, other) = (obtain_client_token(fixture, &robot).await?, obtain_client_token(fixture, &robot).await?);
-    verifiers.assert_revoked_after(&one, "revoked", async { first.https.revoke(&robot, &one).await?.expect_status(200).map(drop) }).await?;
+    verifiers
+        .assert_revoked_after(&one, "revoked", async {
+            first.https.revoke(&robot, &one).await?.expect_status(200).map(drop)
+        })
+        .await?;
     verifiers.assert_revoked_after(&other, "its client is disabled", run_woadctl("client disable main robot")).await?;
     run_woadctl("client enable main robot").await?;
-    verifiers.assert_revoked_after(&obtain_client_token(fixture, &robot).await?, "its client is deleted", run_woadctl("client delete main robot --yes"))
+    verifiers
+        .assert_revoked_after(
+            &obtain_client_token(fixture, &robot).await?,
+            "its client is deleted",
+            run_woadctl("client delete main robot --yes"),
+        )
         .await?;
 
     fixture.woadctl("group create main cms")?;
     let portal = TestApplication::register(&first.admin, &fixture.realm, "portal", ClientType::Confidential).await?;
-    let (mira, ben) = (sign_in_new_user(fixture, &portal, "mira").await?, sign_in_new_user(fixture, &portal, "ben").await?);
+    let (mira, ben) =
+        (sign_in_new_user(fixture, &portal, "mira").await?, sign_in_new_user(fixture, &portal, "ben").await?);
     verifiers.assert_result(&mira.id, "invalid", json!({})).await?;
     for (group, expected) in [("/cms", true), ("cms", true), ("cm", false)] {
         verifiers.assert_result(&mira.access, expected, json!({ "group": group })).await?;
     }
     let revoke = async { first.https.revoke(&portal.client, &mira.refresh).await?.expect_status(200).map(drop) };
     verifiers.assert_revoked_after(&mira.access, "its grant is revoked", revoke).await?;
-    verifiers.assert_revoked_after(&ben.access, "its person is suspended", run_woadctl("user suspend main ben")).await?;
+    verifiers
+        .assert_revoked_after(&ben.access, "its person is suspended", run_woadctl("user suspend main ben"))
+        .await?;
     let zoe = sign_in_new_user(fixture, &portal, "zoe").await?;
-    verifiers.assert_revoked_after(&zoe.access, "its person is erased", run_woadctl("user erase main zoe --yes")).await?;
+    verifiers
+        .assert_revoked_after(&zoe.access, "its person is erased", run_woadctl("user erase main zoe --yes"))
+        .await?;
 
     // Enough revocations that the list is paginated for a verifier that reads all of it.
     let mut extra = Vec::new();
@@ -170,10 +208,14 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
     let Some(python) = find_python() else { return skip_test("no Python") };
     let mut fixture = Fixture::new(3).await?;
     let keystore = ExternalProgram::python(&python, "token_cases.py").arg("key").output(TIMEOUT).await?;
-    fixture.admin_request("POST", "/keys/import", &json!({ "keystore": keystore, "signs": "known" })).await?.expect_status(200)?;
+    fixture
+        .admin_request("POST", "/keys/import", &json!({ "keystore": keystore, "signs": "known" }))
+        .await?
+        .expect_status(200)?;
     let lifetimes = json!({ "settings": { "default_profile": "wlcg", "access_token_seconds": 2 * DAY_SECONDS, "max_access_token_seconds": 2 * DAY_SECONDS } });
     fixture.admin_request("PATCH", "", &lifetimes).await?.expect_status(200)?;
-    let (good, mut verifiers) = (obtain_client_token(&fixture, &fixture.todo).await?, VerifierPair::new(&fixture, &python)?);
+    let (good, mut verifiers) =
+        (obtain_client_token(&fixture, &fixture.todo).await?, VerifierPair::new(&fixture, &python)?);
     verifiers.refresh(true).await?;
     let cases = ExternalProgram::python(&python, "token_cases.py")
         .arg(fixture.write_file("keystore", &keystore)?)
@@ -185,7 +227,12 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
     for case in &cases {
         verifiers.assert_case(case).await?;
     }
-    let list = fixture.cluster.nodes[2].https.post_as_client("/revocations", &fixture.todo, &[]).await?.expect_status(200)?.body;
+    let list = fixture.cluster.nodes[2]
+        .https
+        .post_as_client("/revocations", &fixture.todo, &[])
+        .await?
+        .expect_status(200)?
+        .body;
     verifiers.assert_result(&list, "invalid", json!({})).await?;
     let allowed = ["/data", "/data/", "/data/run3/a.root"].map(|path| (path, true));
     let others =
@@ -218,7 +265,8 @@ async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_o
 async fn the_examples_of_both_libraries_run() -> Result<()> {
     let Some(python) = find_python() else { return skip_test("no Python") };
     let fixture = Fixture::new(1).await?;
-    let (token, http) = (obtain_client_token(&fixture, &fixture.todo).await?, reqwest::Client::builder().no_proxy().build()?);
+    let (token, http) =
+        (obtain_client_token(&fixture, &fixture.todo).await?, reqwest::Client::builder().no_proxy().build()?);
     let example = |name: &str| {
         let script = repository_path(&format!("python/examples/{name}"));
         let program = if script.exists() {

@@ -49,7 +49,9 @@ fn malformed_bodies() -> Vec<(&'static str, Vec<u8>)> {
     ]
 }
 
-pub(crate) async fn malformed_bodies_and_invalid_values_return_400_and_change_nothing(fixture: &mut Fixture) -> Result<()> {
+pub(crate) async fn malformed_bodies_and_invalid_values_return_400_and_change_nothing(
+    fixture: &mut Fixture,
+) -> Result<()> {
     let admin = fixture.target().admin.clone();
     let many_hosts: Vec<String> = (0..40).map(|number| format!("h{number}.test")).collect();
     let mut table: Vec<(String, &str, Vec<u8>, u16)> = Vec::new();
@@ -101,7 +103,12 @@ pub(crate) async fn malformed_bodies_and_invalid_values_return_400_and_change_no
     for (name, id) in [("NUL", "a\0b"), ("a space", "a b"), ("empty", ""), ("not ASCII", "\u{e9}")] {
         table.push((format!("client id: {name}"), CLIENTS_PATH, json!({"client_id": id}).to_string().into(), 400));
     }
-    table.push(("realm: 2 MiB".to_owned(), REALMS_PATH, realm_body(&json!({"display_name": "x".repeat(2 << 20)})), 413));
+    table.push((
+        "realm: 2 MiB".to_owned(),
+        REALMS_PATH,
+        realm_body(&json!({"display_name": "x".repeat(2 << 20)})),
+        413,
+    ));
     table.push(("an existing client".to_owned(), CLIENTS_PATH, json!({"client_id": "caller", "client": {"client_name": "again", "grant_types": ["client_credentials"], "scope": "wlcg"}}).to_string().into(), 409));
     table.push(("a client of no realm".to_owned(), "/v1/realms/none/clients", client_body(&json!({})), 404));
     for seconds in ["0", "-1", "99999999999", "\"1\"", "1.5"] {

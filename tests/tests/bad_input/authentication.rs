@@ -3,12 +3,17 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use http::Method;
 use http::header::AUTHORIZATION;
-use woad_tests::{HttpResponse, Client};
+use woad_tests::{Client, HttpResponse};
 
 use crate::fixture::Fixture;
 
 impl Fixture {
-    async fn post_with_authorization(&self, path: &str, authorization: Option<&str>, form: &[(&str, &str)]) -> Result<HttpResponse> {
+    async fn post_with_authorization(
+        &self,
+        path: &str,
+        authorization: Option<&str>,
+        form: &[(&str, &str)],
+    ) -> Result<HttpResponse> {
         let https = &self.target().https;
         let mut request = https.request(Method::POST, path).form(form);
         if let Some(value) = authorization {
@@ -44,8 +49,20 @@ pub(crate) async fn unauthenticated_clients_are_rejected(fixture: &mut Fixture) 
         ("an empty header", Some(String::new()), none, 401, "invalid_client"),
         ("a wrong secret", Some(basic_auth_header(format!("{id}:wrong").as_bytes())), none, 401, "invalid_client"),
         ("an empty secret", Some(basic_auth_header(format!("{id}:").as_bytes())), none, 401, "invalid_client"),
-        ("a secret and more", Some(basic_auth_header(format!("{id}:{secret}x").as_bytes())), none, 401, "invalid_client"),
-        ("an unknown client", Some(basic_auth_header(format!("ghost:{secret}").as_bytes())), none, 401, "invalid_client"),
+        (
+            "a secret and more",
+            Some(basic_auth_header(format!("{id}:{secret}x").as_bytes())),
+            none,
+            401,
+            "invalid_client",
+        ),
+        (
+            "an unknown client",
+            Some(basic_auth_header(format!("ghost:{secret}").as_bytes())),
+            none,
+            401,
+            "invalid_client",
+        ),
         ("SQL", Some(basic_auth_header(b"' OR 1=1 --:x")), none, 401, "invalid_client"),
         ("header and another secret", Some(valid_header.clone()), &[("client_secret", "x")], 400, "invalid_request"),
         ("header and assertion", Some(valid_header.clone()), &assertion, 400, "invalid_request"),

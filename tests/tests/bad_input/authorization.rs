@@ -1,6 +1,6 @@
 use anyhow::Result;
 use serde_json::json;
-use woad_tests::{TestApplication, Browser, ClientType, TestUser};
+use woad_tests::{Browser, ClientType, TestApplication, TestUser};
 
 use crate::fixture::Fixture;
 
@@ -91,7 +91,10 @@ pub(crate) async fn unregistered_redirect_uris_are_never_redirected_to(fixture: 
         requests.push((format!("{uri:?}"), application.authorization_url("openid", &[("redirect_uri", uri)])));
     }
     requests.push(("none of two".into(), two.authorization_url("openid", &[("redirect_uri", "")])));
-    requests.push(("an empty one".into(), format!("{}&redirect_uri=", two.authorization_url("openid", &[("redirect_uri", "")]))));
+    requests.push((
+        "an empty one".into(),
+        format!("{}&redirect_uri=", two.authorization_url("openid", &[("redirect_uri", "")])),
+    ));
     let valid_request = application.authorization_url("openid", &[]);
     requests.push(("two of them".into(), format!("{valid_request}&redirect_uri=https%3A%2F%2Frp.example%2Fcb")));
     requests.push(("no client".into(), application.authorization_url("openid", &[("client_id", "")])));
@@ -101,7 +104,11 @@ pub(crate) async fn unregistered_redirect_uris_are_never_redirected_to(fixture: 
         let path = local.authorization_url("openid", &[("redirect_uri", name)]);
         if is_expected {
             let response = https.get(&path).await?;
-            fixture.check(name, response.status == 303 && response.header("location").contains("/login"), &response.body);
+            fixture.check(
+                name,
+                response.status == 303 && response.header("location").contains("/login"),
+                &response.body,
+            );
         } else {
             requests.push((name.to_owned(), path));
         }
@@ -178,7 +185,11 @@ pub(crate) async fn invalid_requests_redirect_back_with_an_error_and_no_code(fix
     fixture.check("unknown scope", page.parameter("error") == "invalid_scope", &format!("{page:?}"));
     let huge = application.authorization_url("openid", &[("claims", &"x".repeat(40 * 1_024))]);
     let response = https.get(&huge).await?;
-    fixture.check("40 KiB of query", matches!(response.status, 414 | 431), &format!("{} {}", response.status, response.body));
+    fixture.check(
+        "40 KiB of query",
+        matches!(response.status, 414 | 431),
+        &format!("{} {}", response.status, response.body),
+    );
     Ok(())
 }
 

@@ -5,11 +5,10 @@ use crate::fixture::Fixture;
 
 const SCOPE: &str = "openid profile offline_access";
 
-pub(crate) async fn altered_codes_and_refresh_tokens_are_invalid_grants(
-    fixture: &mut Fixture,
-) -> Result<()> {
+pub(crate) async fn altered_codes_and_refresh_tokens_are_invalid_grants(fixture: &mut Fixture) -> Result<()> {
     let user = fixture.create_user("cora").await?;
-    let (application, other) = (fixture.register_application("codes").await?, fixture.register_application("codes-of-another").await?);
+    let (application, other) =
+        (fixture.register_application("codes").await?, fixture.register_application("codes-of-another").await?);
     let https = fixture.target().https.clone();
     let mut browser: Browser = fixture.browser();
     let redirect = application.redirect_uri.clone();
@@ -32,12 +31,18 @@ pub(crate) async fn altered_codes_and_refresh_tokens_are_invalid_grants(
     }
 
     // A code verifier for an authorization request that had no challenge.
-    let page =
-        browser.open(&application.authorization_url(SCOPE, &[("code_challenge", ""), ("code_challenge_method", "")])).await?;
+    let page = browser
+        .open(&application.authorization_url(SCOPE, &[("code_challenge", ""), ("code_challenge_method", "")]))
+        .await?;
     let page = browser.approve_consent(page).await?;
     let code = page.parameter("code");
     fixture.check("a code without PKCE", !code.is_empty(), &format!("{page:?}"));
-    fixture.check_response("a verifier for nothing", &application.redeem_code(&https, &code).await?, 400, "invalid_grant");
+    fixture.check_response(
+        "a verifier for nothing",
+        &application.redeem_code(&https, &code).await?,
+        400,
+        "invalid_grant",
+    );
 
     let code = application.obtain_code(&mut browser, &user, SCOPE).await?;
     for (name, code) in [

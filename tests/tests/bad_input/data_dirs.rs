@@ -2,7 +2,7 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
-use woad_tests::{Cluster, Node, ClusterSetup};
+use woad_tests::{Cluster, ClusterSetup, Node};
 
 /// Replaces a file or directory with a copy of another.
 fn replace_path(from: &Path, to: &Path) -> Result<()> {
@@ -58,7 +58,8 @@ async fn node_does_not_start_with_data_of_another_node_or_cluster() -> Result<()
     cluster.node_mut(1)?.terminate().await?;
     cluster.node_mut(2)?.terminate().await?;
     other_cluster.node_mut(0)?.terminate().await?;
-    let (own, neighbour, foreign) = (cluster.node(2)?.data_dir(), cluster.node(1)?.data_dir(), other_cluster.node(0)?.data_dir());
+    let (own, neighbour, foreign) =
+        (cluster.node(2)?.data_dir(), cluster.node(1)?.data_dir(), other_cluster.node(0)?.data_dir());
     let kept = own.with_extension("kept");
     replace_path(&own, &kept)?;
     for (case, source, part) in [

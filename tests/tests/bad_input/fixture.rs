@@ -3,7 +3,10 @@
 use anyhow::{Result, ensure};
 use serde_json::json;
 use woad_tests::raw::{RawConnection, RawResponse};
-use woad_tests::{HttpResponse, TestApplication, Browser, Client, Cluster, HOST, ClientType, Node, PASSWORD, TestUser, Realm, ScimClient};
+use woad_tests::{
+    Browser, Client, ClientType, Cluster, HOST, HttpResponse, Node, PASSWORD, Realm, ScimClient, TestApplication,
+    TestUser,
+};
 
 pub(crate) struct Fixture {
     pub(crate) cluster: Cluster,

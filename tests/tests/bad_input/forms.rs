@@ -15,7 +15,9 @@ impl Fixture {
 
 const GRANT: &str = "grant_type=client_credentials";
 
-pub(crate) async fn malformed_duplicate_and_oversized_parameters_are_invalid_requests(fixture: &mut Fixture) -> Result<()> {
+pub(crate) async fn malformed_duplicate_and_oversized_parameters_are_invalid_requests(
+    fixture: &mut Fixture,
+) -> Result<()> {
     let many_parameters = (0..70).map(|number| format!("&p{number}=x")).collect::<Vec<_>>().concat();
     let table: Vec<(&str, &str, Vec<u8>, u16, &str)> = vec![
         ("no grant", "/token", Vec::new(), 400, "invalid_request"),
@@ -78,7 +80,11 @@ pub(crate) async fn malformed_duplicate_and_oversized_parameters_are_invalid_req
         ("revoke with a hint nobody knows", "/revoke", "token=unknown&token_type_hint=nonsense"),
     ] {
         let response = fixture.post_raw(path, body.into()).await?;
-        fixture.check(name, response.status == 200 && response.body.is_empty(), &format!("{} {}", response.status, response.body));
+        fixture.check(
+            name,
+            response.status == 200 && response.body.is_empty(),
+            &format!("{} {}", response.status, response.body),
+        );
     }
     let token = fixture.target().https.obtain_token(&fixture.client).await?;
     for hint in ["nonsense", "refresh_token"] {

@@ -47,7 +47,12 @@ fn ambiguous_requests(host: &str) -> Vec<TestCase> {
             format!("GET https://evil.test/jwk HTTP/1.1\r\nhost: {host}\r\n\r\n"),
         ),
         test_case("two lengths", BAD_REQUEST, true, post("content-length: 3\r\ncontent-length: 4", "a=b")),
-        test_case("the same length twice", REJECTED_OR_NORMALISED, false, post("content-length: 3\r\ncontent-length: 3", "a=b")),
+        test_case(
+            "the same length twice",
+            REJECTED_OR_NORMALISED,
+            false,
+            post("content-length: 3\r\ncontent-length: 3", "a=b"),
+        ),
         test_case("a list of lengths", BAD_REQUEST, true, post("content-length: 3, 3", "a=b")),
         test_case("a length with a sign", BAD_REQUEST, true, post("content-length: +3", "a=b")),
         test_case("a negative length", BAD_REQUEST, true, post("content-length: -3", "a=b")),
@@ -72,7 +77,12 @@ fn ambiguous_requests(host: &str) -> Vec<TestCase> {
         test_case("NUL in a header", BAD_REQUEST, true, get(&format!("host: {host}\r\nx-a: b\0c"))),
         test_case("a bare CR in a header", BAD_REQUEST, true, get(&format!("host: {host}\r\nx-a: b\rc"))),
         test_case("bare LF", BARE_LF, false, format!("GET /jwk HTTP/1.1\nhost: {host}\n\n")),
-        test_case("bare LF in the headers", BARE_LF, false, format!("GET /jwk HTTP/1.1\r\nhost: {host}\nx-a: b\r\n\r\n")),
+        test_case(
+            "bare LF in the headers",
+            BARE_LF,
+            false,
+            format!("GET /jwk HTTP/1.1\r\nhost: {host}\nx-a: b\r\n\r\n"),
+        ),
         test_case("no version", &[400, 0], true, "GET /jwk\r\n\r\n"),
         test_case("an unknown version", &[400, 505], true, format!("GET /jwk HTTP/9.9\r\nhost: {host}\r\n\r\n")),
         test_case("no request", &[400, 0], true, "\u{1}\u{2}\u{3}\r\n\r\n"),
@@ -86,11 +96,17 @@ fn ambiguous_requests(host: &str) -> Vec<TestCase> {
 }
 
 fn oversized_requests(host: &str) -> Vec<TestCase> {
-    let post = |headers: &str| format!("POST /token HTTP/1.1\r\nhost: {host}\r\n{FORM_CONTENT_TYPE}\r\n{headers}\r\n\r\n");
+    let post =
+        |headers: &str| format!("POST /token HTTP/1.1\r\nhost: {host}\r\n{FORM_CONTENT_TYPE}\r\n{headers}\r\n\r\n");
     let get = |headers: &str| format!("GET /jwk HTTP/1.1\r\nhost: {host}\r\n{headers}\r\n\r\n");
     let chunk = format!("{:x}\r\n{}\r\n", 40_000, "a".repeat(40_000));
     vec![
-        test_case("a URI of 9 KiB", &[414], false, format!("GET /{} HTTP/1.1\r\nhost: {host}\r\n\r\n", "a".repeat(9 * 1024))),
+        test_case(
+            "a URI of 9 KiB",
+            &[414],
+            false,
+            format!("GET /{} HTTP/1.1\r\nhost: {host}\r\n\r\n", "a".repeat(9 * 1024)),
+        ),
         test_case(
             "a URI of 80 KiB",
             &[414, 431],
@@ -101,7 +117,12 @@ fn oversized_requests(host: &str) -> Vec<TestCase> {
         test_case("headers of 200 KiB", &[431], true, get(&format!("cookie: {}", "c".repeat(200 * 1024)))),
         test_case("101 headers", &[431], true, get(&vec!["x-a: b"; 101].join("\r\n"))),
         test_case("1000 cookies", &[431], true, get(&vec!["cookie: a=b"; 1000].join("\r\n"))),
-        test_case("a body of 65 KiB", &[413], true, post(&format!("content-length: {}", 65 * 1024)) + &"a".repeat(65 * 1024)),
+        test_case(
+            "a body of 65 KiB",
+            &[413],
+            true,
+            post(&format!("content-length: {}", 65 * 1024)) + &"a".repeat(65 * 1024),
+        ),
         test_case("a body of 1 TiB announced", &[413], true, post("content-length: 1099511627776")),
         test_case(
             "100-continue for a body too large",
@@ -142,8 +163,9 @@ async fn caller_who_sends_no_http_or_an_endless_body_is_disconnected_without_blo
     let fixture = Fixture::new().await?;
     let host = fixture.host();
     let mut endless = fixture.connect().await?;
-    let head =
-        format!("POST /token HTTP/1.1\r\nhost: {host}\r\n{FORM_CONTENT_TYPE}\r\ntransfer-encoding: chunked\r\n\r\n3\r\na=b\r\n");
+    let head = format!(
+        "POST /token HTTP/1.1\r\nhost: {host}\r\n{FORM_CONTENT_TYPE}\r\ntransfer-encoding: chunked\r\n\r\n3\r\na=b\r\n"
+    );
     endless.send(head.as_bytes()).await?;
     let started = Instant::now();
 

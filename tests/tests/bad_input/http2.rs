@@ -56,7 +56,8 @@ pub(crate) async fn frame_floods_close_only_their_own_connection(fixture: &mut F
         ("a frame larger than agreed", encode_frame(HEADERS, END_STREAM | END_HEADERS, 1, &vec![0; 20_000])),
     ];
     for (name, frames) in table {
-        let mut connection = RawConnection::connect(fixture.target().https_address, fixture.cluster.ca.pem(), b"h2").await?;
+        let mut connection =
+            RawConnection::connect(fixture.target().https_address, fixture.cluster.ca.pem(), b"h2").await?;
         connection.send(&[PREFACE, &encode_frame(SETTINGS, 0, 0, &[]), &frames].concat()).await?;
         let is_closed = connection.wait_for_close().await;
         fixture.check(name, is_closed, "the connection stays open");

@@ -7,13 +7,14 @@ mod administration;
 mod authentication;
 mod authorization;
 mod codes;
+mod content_types;
 mod data_dirs;
+mod fixture;
 mod forged_tokens;
 mod forms;
 mod framing;
 mod http2;
 mod joining;
-mod content_types;
 mod methods;
 mod paths;
 mod peer_port;
@@ -21,7 +22,6 @@ mod provisioning;
 mod scopes;
 mod sessions;
 mod userinfo;
-mod fixture;
 
 use anyhow::{Context as _, Result};
 
@@ -37,7 +37,7 @@ macro_rules! tables {
             } else {
                 println!("{name}");
                 $module::$table(&mut $world).await.context(name)?;
-                $world.is_as_good_as_before(name).await.context(name)?;
+                $world.assert_table_passed(name).await.context(name)?;
             }
         )+
     };

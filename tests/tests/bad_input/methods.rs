@@ -18,7 +18,11 @@ pub(crate) async fn wrong_methods_return_405_with_the_allowed_methods(fixture: &
             let name = format!("{method} {path}");
             let response = https.send(https.request(method, path)).await?;
             fixture.check_response(&name, &response, 405, "");
-            fixture.check(&name, response.header("allow").contains(allowed), &format!("Allow: {}", response.header("allow")));
+            fixture.check(
+                &name,
+                response.header("allow").contains(allowed),
+                &format!("Allow: {}", response.header("allow")),
+            );
         }
     }
     let overridden = https.request(Method::GET, "/token").header("x-http-method-override", "POST");
@@ -35,7 +39,11 @@ pub(crate) async fn wrong_methods_return_405_with_the_allowed_methods(fixture: &
         let response = admin.send(method, path, "", bytes::Bytes::new()).await?;
         let name = format!("administration: {method} {path}");
         fixture.check_response(&name, &response, 405, "");
-        fixture.check(&name, response.header("allow").contains(allowed), &format!("Allow: {}", response.header("allow")));
+        fixture.check(
+            &name,
+            response.header("allow").contains(allowed),
+            &format!("Allow: {}", response.header("allow")),
+        );
     }
     Ok(())
 }

@@ -44,7 +44,11 @@ pub(crate) async fn non_canonical_paths_and_hosts_are_rejected(fixture: &mut Fix
     for headers in [cookies.as_str(), "accept: a/b;q=0.0000001", "range: bytes=0-1", "x-forwarded-proto: http"] {
         let (response, _) =
             fixture.send_raw(format!("GET /jwk HTTP/1.1\r\nhost: {host}\r\n{headers}\r\n\r\n").as_bytes()).await?;
-        fixture.check(&headers.chars().take(20).collect::<String>(), response.status == 200, &response.status.to_string());
+        fixture.check(
+            &headers.chars().take(20).collect::<String>(),
+            response.status == 200,
+            &response.status.to_string(),
+        );
     }
     Ok(())
 }

@@ -25,7 +25,10 @@ const MEMBER_ONLY_METHODS: [&str; 11] = [
 ];
 
 fn is_rejected(outcome: CallOutcome) -> bool {
-    matches!(outcome, CallOutcome::Disconnected | CallOutcome::GrpcStatus(peer::UNAUTHENTICATED | peer::PERMISSION_DENIED))
+    matches!(
+        outcome,
+        CallOutcome::Disconnected | CallOutcome::GrpcStatus(peer::UNAUTHENTICATED | peer::PERMISSION_DENIED)
+    )
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -52,14 +55,17 @@ async fn garbage_on_the_peer_port_closes_the_connection() -> Result<()> {
     fixture.finish().await
 }
 
-pub(crate) async fn peer_calls_are_accepted_only_from_members_under_their_own_identity(fixture: &mut Fixture) -> Result<()> {
+pub(crate) async fn peer_calls_are_accepted_only_from_members_under_their_own_identity(
+    fixture: &mut Fixture,
+) -> Result<()> {
     let target = fixture.target().peer_address;
     let status = fixture.target().status().await?;
     let cluster = status.get("cluster_id").and_then(Value::as_str).context("no cluster id")?.to_owned();
     let id = u8::try_from(fixture.cluster.nodes[0].status_number("node").await?)?;
     let other_cluster = Cluster::start_secondary().await?;
     let other_cluster_id = other_cluster.nodes[0].status().await?;
-    let other_cluster_id = other_cluster_id.get("cluster_id").and_then(Value::as_str).context("no cluster id")?.to_owned();
+    let other_cluster_id =
+        other_cluster_id.get("cluster_id").and_then(Value::as_str).context("no cluster id")?.to_owned();
     let foreign = PeerIdentity::from_data_dir(&other_cluster.nodes[0].data_dir())?;
     let forged = PeerIdentity::self_signed(&cluster, u64::from(id))?;
     let member = PeerIdentity::from_data_dir(&fixture.cluster.nodes[0].data_dir())?;
@@ -67,7 +73,8 @@ pub(crate) async fn peer_calls_are_accepted_only_from_members_under_their_own_id
 
     let hello_outcome = peer::call(target, Some(&member), "Hello", &hello).await?;
     ensure!(hello_outcome == CallOutcome::GrpcStatus(0), "a member is not heard: {hello_outcome:?}");
-    for (caller, identity) in [("nobody", None), ("self-signed", Some(&forged)), ("of another cluster", Some(&foreign))] {
+    for (caller, identity) in [("nobody", None), ("self-signed", Some(&forged)), ("of another cluster", Some(&foreign))]
+    {
         for method in MEMBER_ONLY_METHODS {
             let outcome = peer::call(target, identity, method, &[]).await.context(caller)?;
             fixture.check(&format!("{caller}: {method}"), is_rejected(outcome), &format!("{outcome:?}"));
@@ -90,8 +97,8 @@ pub(crate) async fn peer_calls_are_accepted_only_from_members_under_their_own_id
     }
     for method in MEMBER_ONLY_METHODS {
         let outcome = peer::call(target, Some(&member), method, &[0xff; 200]).await?;
-        let is_expected =
-            !matches!(outcome, CallOutcome::GrpcStatus(0)) || ["Append", "Propose", "Snapshot", "ReadIndex"].contains(&method);
+        let is_expected = !matches!(outcome, CallOutcome::GrpcStatus(0))
+            || ["Append", "Propose", "Snapshot", "ReadIndex"].contains(&method);
         fixture.check(&format!("a member's nonsense: {method}"), is_expected, &format!("{outcome:?}"));
     }
     other_cluster.finish().await?;

@@ -44,7 +44,11 @@ pub(crate) async fn no_spelling_of_a_scope_exceeds_the_allowed_scopes(fixture: &
     let response = fixture.target().https.request_token(&fixture.client, "wlcg\tstorage.read:/").await?;
     fixture.check("tab", response.status == 400, &format!("{} {}", response.status, response.body));
     let response = fixture.target().https.request_token(&fixture.client, &many).await?;
-    fixture.check("10 000 scopes", [400, 413].contains(&response.status), &format!("{} {}", response.status, response.body));
+    fixture.check(
+        "10 000 scopes",
+        [400, 413].contains(&response.status),
+        &format!("{} {}", response.status, response.body),
+    );
     for scope in ["storage.modify:/data", "storage.modify:/data/x", "storage.read:/a/b", "wlcg storage.read:/x"] {
         let response = fixture.target().https.request_token(&fixture.client, scope).await?;
         let granted = response.json()?.get("scope").and_then(Value::as_str) == Some(scope);

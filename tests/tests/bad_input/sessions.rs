@@ -9,7 +9,12 @@ const SESSION_COOKIE: &str = "__Host-woad";
 
 impl Fixture {
     /// Posts a form with additional headers, without following redirects.
-    async fn post_form_with_headers(&self, browser: &Browser, form: &HtmlForm, headers: &[(&str, &str)]) -> Result<woad_tests::HttpResponse> {
+    async fn post_form_with_headers(
+        &self,
+        browser: &Browser,
+        form: &HtmlForm,
+        headers: &[(&str, &str)],
+    ) -> Result<woad_tests::HttpResponse> {
         let https = &self.target().https;
         let mut request =
             https.request(Method::POST, &form.action).form(&form.fields).header("cookie", browser.cookie_header());
@@ -66,12 +71,21 @@ pub(crate) async fn forged_and_oversized_login_forms_are_rejected(fixture: &mut 
     let response = fixture.post_form_with_headers(&browser, &form.clone().without("csrf"), &[]).await?;
     fixture.check("without its token", is_login_rejected(&response), &format!("{} {}", response.status, response.body));
     for (name, value) in &hidden {
-        let response = fixture.post_form_with_headers(&browser, &form.clone().with(name, &format!("{value}A")), &[]).await?;
-        fixture.check(&format!("another {name}"), is_login_rejected(&response), &format!("{} {}", response.status, response.body));
+        let response =
+            fixture.post_form_with_headers(&browser, &form.clone().with(name, &format!("{value}A")), &[]).await?;
+        fixture.check(
+            &format!("another {name}"),
+            is_login_rejected(&response),
+            &format!("{} {}", response.status, response.body),
+        );
     }
     let mixed = other_form.with("username", &user.user_name).with("password", &user.password);
     let response = fixture.post_form_with_headers(&browser, &mixed, &[]).await?;
-    fixture.check("the form of another browser", is_login_rejected(&response), &format!("{} {}", response.status, response.body));
+    fixture.check(
+        "the form of another browser",
+        is_login_rejected(&response),
+        &format!("{} {}", response.status, response.body),
+    );
     // `Origin: null` is not in this list: browsers send it from pages that suppress the referrer, as ours do.
     for (name, value) in [("origin", "https://evil.test"), ("sec-fetch-site", "cross-site")] {
         let response = fixture.post_form_with_headers(&browser, &form, &[(name, value)]).await?;
@@ -102,7 +116,8 @@ pub(crate) async fn forged_and_oversized_login_forms_are_rejected(fixture: &mut 
 
 fn is_login_rejected(response: &woad_tests::HttpResponse) -> bool {
     let cookies = response.headers.get_all("set-cookie").iter().filter_map(|cookie| cookie.to_str().ok());
-    let session =
-        cookies.into_iter().any(|cookie| cookie.starts_with(&format!("{SESSION_COOKIE}=")) && !cookie.contains("Max-Age=0"));
+    let session = cookies
+        .into_iter()
+        .any(|cookie| cookie.starts_with(&format!("{SESSION_COOKIE}=")) && !cookie.contains("Max-Age=0"));
     matches!(response.status, 200 | 400 | 403 | 422) && !session
 }

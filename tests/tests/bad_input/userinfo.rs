@@ -3,7 +3,9 @@ use http::Method;
 
 use crate::fixture::Fixture;
 
-pub(crate) async fn userinfo_requires_exactly_one_user_access_token_in_the_header_or_form(fixture: &mut Fixture) -> Result<()> {
+pub(crate) async fn userinfo_requires_exactly_one_user_access_token_in_the_header_or_form(
+    fixture: &mut Fixture,
+) -> Result<()> {
     let user = fixture.create_user("ursula").await?;
     let application = fixture.register_application("userinfo").await?;
     let https = fixture.target().https.clone();
@@ -36,8 +38,13 @@ pub(crate) async fn userinfo_requires_exactly_one_user_access_token_in_the_heade
             _ => true,
         };
         // A 16 KiB header may be rejected before it is recognised as a token.
-        let is_expected = is_expected && (response.status == status || (status == 431 && matches!(response.status, 400 | 401)));
-        fixture.check(name, is_expected, &format!("{status} expected: {} {challenge} {}", response.status, response.body));
+        let is_expected =
+            is_expected && (response.status == status || (status == 431 && matches!(response.status, 400 | 401)));
+        fixture.check(
+            name,
+            is_expected,
+            &format!("{status} expected: {} {challenge} {}", response.status, response.body),
+        );
     }
     for (name, request) in [("header", get(&format!("bearer {access}"))), ("form", form(&[("access_token", access)]))] {
         fixture.check_response(name, &https.send(request).await?, 200, "");

@@ -7,11 +7,11 @@ use std::sync::{Arc, OnceLock};
 use anyhow::Result;
 use prometheus::core::Collector;
 use raft_store_core::cluster::{ClusterControl, NodeHealth};
-use raft_store_core::store::{Backend, BoxFuture, StoreResponse, Freshness, StoreRequest, StoreError, TxFn, ViewFn};
+use raft_store_core::store::{Backend, BoxFuture, Freshness, StoreError, StoreRequest, StoreResponse, TxFn, ViewFn};
 use raft_store_core::{Store, TxDecision};
 use woad::config::{self, SecretText};
 use woad::runtime::{self, NodeControls};
-use woad::store::{ClusterMember, StoreOpenError, StoreOpener, OpenFuture, StoreOptions, DataDirState};
+use woad::store::{ClusterMember, DataDirState, OpenFuture, StoreOpenError, StoreOpener, StoreOptions};
 
 /// The node drops one in this many writes, but only after the first leader change, so that the demo gets as far as its
 /// stream of writes.
@@ -108,7 +108,11 @@ impl LossyBackend {
 }
 
 impl Backend for LossyBackend {
-    fn transact<'a>(&'a self, cx: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+    fn transact<'a>(
+        &'a self,
+        cx: &'a StoreRequest,
+        f: &'a mut TxFn<'_>,
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         let drop_write = self.should_drop_write();
         Box::pin(self.store.transact(cx, move |tx| {
             let outcome = f(tx)?;

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context as _, Result, ensure};
-use woad_tests::program;
+use woad_tests::find_program;
 
 /// The environment variable that passes the configuration file to the broken node.
 const CONFIG_VARIABLE: &str = "BROKEN_NODE_CONFIG";
@@ -17,7 +17,8 @@ const CONFIG_VARIABLE: &str = "BROKEN_NODE_CONFIG";
 fn write_broken_node_script(dir: &Path) -> Result<PathBuf> {
     let path = dir.join("woad");
     let test = std::env::current_exe()?;
-    let run = format!("{CONFIG_VARIABLE}=\"$2\" exec '{}' --exact the_broken_node --ignored --nocapture", test.display());
+    let run =
+        format!("{CONFIG_VARIABLE}=\"$2\" exec '{}' --exact the_broken_node --ignored --nocapture", test.display());
     fs::write(&path, format!("#!/bin/sh\n[ \"$1\" = --config ] || exit 2\n{run}\n"))?;
     fs::set_permissions(&path, fs::Permissions::from_mode(0o700))?;
     Ok(path)
@@ -38,7 +39,10 @@ fn a_node_that_forgets_acknowledged_writes_fails_the_demo() -> Result<()> {
     let output = demo.env("TMPDIR", dir.path()).output()?;
     let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     ensure!(output.status.code() == Some(1), "the demo ended with {}\n{stdout}\n{stderr}", output.status);
-    let expected_messages = ["acknowledged writes are lost", "calls a revoked token active"];
-    ensure!(expected_messages.iter().any(|error| stderr.contains(error)), "the demo failed for another reason\n{stdout}\n{stderr}");
+    let expected_messages = ["acknowledged writes are lost", "reports a revoked token as active"];
+    ensure!(
+        expected_messages.iter().any(|error| stderr.contains(error)),
+        "the demo failed for another reason\n{stdout}\n{stderr}"
+    );
     Ok(())
 }

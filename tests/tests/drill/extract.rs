@@ -42,18 +42,25 @@ async fn deleted_group_is_restored_with_its_members() -> Result<()> {
     let report = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.code() == Some(1) && report.contains("is just before the deletion at"), "{report}");
     let until = ["--until", &before];
-    let output = fixture.woadctl_on_backups(&["backup", "extract", "--group", "physics", "--to", &path], &until).await?;
+    let output =
+        fixture.woadctl_on_backups(&["backup", "extract", "--group", "physics", "--to", &path], &until).await?;
     let report = String::from_utf8_lossy(&output.stderr).into_owned();
     parse_output(&output)?;
-    ensure!(report.contains("2 groups, 1 people") && report.contains("1 members were deleted since"), "{report}");
+    ensure!(report.contains("2 groups, 1 people") && report.contains("1 members were deleted later"), "{report}");
     ensure!(report.lines().any(|line| line.contains("not in the file") && line.contains("given roles")), "{report}");
     ensure!(
         report.lines().any(|line| line.contains("deleted (by") && line.ends_with(": ben (not in the file)")),
         "{report}"
     );
     let import_result = fixture.woadctl_json(&["import", "--realm", "main", "--file", &path]).await?;
-    ensure!(import_result["group"]["created"] == json!(2) && import_result["user"]["existed"] == json!(1), "{import_result}");
-    ensure!(list_member_names(&fixture, "physics/muons").await? == ["anna"] && list_member_names(&fixture, "physics").await? == ["anna"]);
+    ensure!(
+        import_result["group"]["created"] == json!(2) && import_result["user"]["existed"] == json!(1),
+        "{import_result}"
+    );
+    ensure!(
+        list_member_names(&fixture, "physics/muons").await? == ["anna"]
+            && list_member_names(&fixture, "physics").await? == ["anna"]
+    );
 
     // Ben, who was deleted, is restored when requested explicitly, but is suspended.
     let path = fixture.dir.path().join("ben.jsonl").display().to_string();
@@ -69,11 +76,15 @@ async fn deleted_group_is_restored_with_its_members() -> Result<()> {
     let path = fixture.dir.path().join("carl.jsonl").display().to_string();
     let output = fixture.woadctl_on_backups(&["backup", "extract", "--person", "carl", "--to", &path], &until).await?;
     let report = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.code() == Some(1) && report.contains("who was erased comes back from no backup"), "{report}");
+    ensure!(
+        output.status.code() == Some(1) && report.contains("An erased user cannot be recovered from any backup"),
+        "{report}"
+    );
     let output = fixture.woadctl(&["import", "--realm", "main", "--file", &all_users]).await?;
     let report: Value = serde_json::from_slice(&output.stdout)?;
     let errors = report["errors"].as_array().context("no errors")?;
-    let is_erased = |error: &Value| error["why"].as_str().is_some_and(|reason| reason.starts_with("erased, not created"));
+    let is_erased =
+        |error: &Value| error["why"].as_str().is_some_and(|reason| reason.starts_with("erased, not created"));
     ensure!(errors.len() == 1 && errors.iter().all(is_erased) && !report.to_string().contains("carl"), "{report}");
 
     // A missing group is reported, and no file is written.

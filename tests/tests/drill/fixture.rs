@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::process::Command;
-use woad_tests::{Cluster, Node, TestUser, Realm, ClusterSetup, eventually, program};
+use woad_tests::{Cluster, ClusterSetup, Node, Realm, TestUser, eventually, find_program};
 
 /// The time limit for a rotation of the cluster key.
 const ROTATION_TIMEOUT: Duration = Duration::from_secs(20);
@@ -77,7 +77,9 @@ impl Fixture {
             async || Some(node.status().await.ok()?.get("rotations")?.as_array()?.is_empty()).filter(|done| *done);
         eventually("the cluster key is rotated", ROTATION_TIMEOUT, is_rotated).await?;
         let cluster_key = serde_json::from_slice::<Value>(&fs::read(&fixture.bundle)?)?;
-        fixture.cluster.register_secret(cluster_key.get("cluster_key").and_then(Value::as_str).context("no cluster key")?);
+        fixture
+            .cluster
+            .register_secret(cluster_key.get("cluster_key").and_then(Value::as_str).context("no cluster key")?);
 
         for name in ["anna", "ben", "carl"] {
             TestUser::create(&node.admin, &fixture.realm, name).await?;

@@ -1,7 +1,7 @@
 //! System tests of the routine uses of backups: verifying that they can be restored, recovering a deleted group, and
 //! creating copies for testing.
 
-mod scrub;
-mod restore_drill;
 mod extract;
 mod fixture;
+mod restore_drill;
+mod scrub;

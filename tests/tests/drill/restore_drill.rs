@@ -29,8 +29,11 @@ async fn drill_verifies_two_backups_and_the_log_and_leaves_no_files() -> Result<
         written.set(written.get() + 1);
         let attribute = format!("visits={}", written.get());
         fixture.woadctl_json(&["user", "attribute", "set", "main", "anna", &attribute]).await.ok()?;
-        let cluster =
-            fixture.woadctl_json(&["backup", "list", "--from", &target]).await.inspect_err(|e| eprintln!("{e:#}")).ok()?;
+        let cluster = fixture
+            .woadctl_json(&["backup", "list", "--from", &target])
+            .await
+            .inspect_err(|e| eprintln!("{e:#}"))
+            .ok()?;
         let number = |value: &Value, name: &str| value.get(name).and_then(Value::as_u64);
         let [.., before, newest] = cluster.pointer("/cluster/backups")?.as_array()?.as_slice() else { return None };
         let mut reached = number(before, "index")?;
@@ -45,7 +48,8 @@ async fn drill_verifies_two_backups_and_the_log_and_leaves_no_files() -> Result<
     eventually("the log leads from one backup to the next", TWO_BACKUPS_TIMEOUT, log_spans_backups).await?;
     // Scheduled backups continue in the original target, so the drill uses a copy.
     let frozen_copy = fixture.dir.path().join("still");
-    let copied = tokio::process::Command::new("cp").arg("-r").arg(&fixture.backup_dir).arg(&frozen_copy).status().await?;
+    let copied =
+        tokio::process::Command::new("cp").arg("-r").arg(&fixture.backup_dir).arg(&frozen_copy).status().await?;
     ensure!(copied.success());
     fixture.backup_dir = frozen_copy;
 
@@ -73,7 +77,9 @@ async fn kept_copy_has_no_backup_schedule_and_interrupted_drill_leaves_no_files(
     fixture.create_backup().await?;
 
     let copy = fixture.dir.path().join("copy");
-    let report = parse_output(&fixture.woadctl_on_backups(&["restore", "drill"], &["--keep", &copy.display().to_string()]).await?)?;
+    let report = parse_output(
+        &fixture.woadctl_on_backups(&["restore", "drill"], &["--keep", &copy.display().to_string()]).await?,
+    )?;
     let skipped =
         report["checks"].as_array().context("no checks")?.iter().filter(|check| check["verdict"] == "skipped");
     ensure!(report["restorable"] == json!(true) && skipped.count() == 1, "{report:#}");
@@ -90,8 +96,11 @@ async fn kept_copy_has_no_backup_schedule_and_interrupted_drill_leaves_no_files(
     let mut node = node.spawn()?;
     let socket = copy.join("woad.sock").display().to_string();
     let fetch = async || {
-        let output =
-            woadctl_command(fixture.node().ok()?, &["settings", "show", "--socket", &socket]).ok()?.output().await.ok()?;
+        let output = woadctl_command(fixture.node().ok()?, &["settings", "show", "--socket", &socket])
+            .ok()?
+            .output()
+            .await
+            .ok()?;
         parse_output(&output).ok()
     };
     let (settings, _) = eventually("the copy runs again", RESTORE_TIMEOUT, fetch).await?;
@@ -115,7 +124,8 @@ async fn kept_copy_has_no_backup_schedule_and_interrupted_drill_leaves_no_files(
         kill_process(pid, signal)?;
         ensure!(drill.wait().await?.code() == code);
         ensure!(code.is_none() || has_leftovers() == Some(false), "an interrupted drill has left something");
-        eventually("nothing is left", RESTORE_TIMEOUT, async || has_leftovers().filter(|has_leftovers| !has_leftovers)).await?;
+        eventually("nothing is left", RESTORE_TIMEOUT, async || has_leftovers().filter(|has_leftovers| !has_leftovers))
+            .await?;
     }
     fixture.cluster.finish().await
 }

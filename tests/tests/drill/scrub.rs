@@ -9,7 +9,10 @@ use anyhow::{Context as _, Result, bail, ensure};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use tokio::process::Command;
-use woad_tests::{TestApplication, Browser, Cluster, HttpsEndpoint, ClientType, PASSWORD, TestUser, NodeSpec, TokenSet, eventually, program};
+use woad_tests::{
+    Browser, ClientType, Cluster, HttpsEndpoint, NodeSpec, PASSWORD, TestApplication, TestUser, TokenSet, eventually,
+    find_program,
+};
 
 use crate::fixture::{Fixture, read_all_files};
 
@@ -44,11 +47,13 @@ async fn assert_interrupted_restore_cleans_up(fixture: &Fixture) -> Result<()> {
         let mut child = restore_command(fixture, &name)?.args(["--scrub", "--yes"]).stdout(Stdio::null()).spawn()?;
         let has_started = async || data.join("restore/first-life").exists().then_some(());
         eventually("the copy is being made", Duration::from_secs(30), has_started).await?;
-        let pid =
-            child.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw).context("it has ended")?;
+        let pid = child.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw).context("it has ended")?;
         kill_process(pid, Signal::INT)?;
         if child.wait().await?.code() == Some(1) {
-            ensure!(read_all_files(&data)?.values().all(|content| !contains_personal_data(content)), "a copy that was given up is still there");
+            ensure!(
+                read_all_files(&data)?.values().all(|content| !contains_personal_data(content)),
+                "a copy that was given up is still there"
+            );
             return Ok(());
         }
     }
@@ -62,15 +67,23 @@ async fn scrubbed_copy_is_anonymous_and_its_users_can_sign_in() -> Result<()> {
     let path_to = |name: &str| fixture.dir.path().join(name);
     fs::write(path_to("password"), format!("{TEST_PASSWORD}\n"))?;
     let mut match_counts = Vec::new();
-    let password =
-        ["--scrub", "--test-password"].map(str::to_owned).into_iter().chain([path_to("password").display().to_string()]);
+    let password = ["--scrub", "--test-password"]
+        .map(str::to_owned)
+        .into_iter()
+        .chain([path_to("password").display().to_string()]);
     for (name, extra_args) in [("plain", Vec::new()), ("scrubbed", password.collect())] {
         let bundle = path_to(&format!("{name}.json"));
-        let output = restore_command(&fixture, name)?.args(["--yes", "--new-bundle"]).arg(bundle).args(extra_args).output().await?;
+        let output = restore_command(&fixture, name)?
+            .args(["--yes", "--new-bundle"])
+            .arg(bundle)
+            .args(extra_args)
+            .output()
+            .await?;
         let stderr = String::from_utf8_lossy(&output.stderr);
         ensure!(output.status.success(), "{name}: {stderr}{}", String::from_utf8_lossy(&output.stdout));
         ensure!(fs::metadata(path_to(name))?.permissions().mode() & 0o777 == 0o700);
-        match_counts.push(read_all_files(&path_to(name))?.values().filter(|content| contains_personal_data(content)).count());
+        match_counts
+            .push(read_all_files(&path_to(name))?.values().filter(|content| contains_personal_data(content)).count());
     }
     assert_interrupted_restore_cleans_up(&fixture).await?;
 

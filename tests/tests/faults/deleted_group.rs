@@ -45,7 +45,8 @@ async fn new_leader_completes_a_group_deletion_that_a_killed_leader_started() ->
     let small = format!("/Groups/{}", scim.create_group("small").await?);
     scim.patch(&small, json!({"op": "add", "path": "members", "value": [{"value": users[0]}]})).await?;
     scim.send(Method::DELETE, &small, None).await?.expect_status(204)?;
-    eventually("the job has run", TIMEOUT, async || count_job_steps(&fixture, leader).await.filter(|steps| *steps > 0)).await?;
+    eventually("the job has run", TIMEOUT, async || count_job_steps(&fixture, leader).await.filter(|steps| *steps > 0))
+        .await?;
     scim.send(Method::DELETE, &format!("/Groups/{group}"), None).await?.expect_status(204)?;
     fixture.cluster.nodes[leader].kill().await?;
     let survivors: Vec<usize> = (0..3).filter(|index| *index != leader).collect();

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use woad_tests::{Cluster, Node, Realm, NodeSpec, SmallDisk, eventually, skip_test};
+use woad_tests::{Cluster, Node, NodeSpec, Realm, SmallDisk, eventually, skip_test};
 
 use crate::fixture::Fixture;
 
@@ -133,13 +133,14 @@ async fn leader_whose_flush_hangs_forever_hands_over_and_exits() -> Result<()> {
     let elapsed = eventually("another leads", TIMEOUT, check).await?.1;
     println!("another leads {elapsed:?} after the flush began to hang");
     ensure!(try_create_client(fixture.node(others[1]), &fixture.realm, "later").await? == 201, "writes go on");
-    let unready = async || fixture.node(leader).admin.get("/readyz").await.ok().filter(|response| response.status == 503);
+    let unready =
+        async || fixture.node(leader).admin.get("/readyz").await.ok().filter(|response| response.status == 503);
     eventually("the hung node is unready", TIMEOUT, unready).await?;
     // The hung thread keeps the process from exiting, as a real disk would. It is released once the rest of the node
     // has shut down.
     let has_exited = async || {
         let log = fixture.node(leader).log();
-        (log.contains("woad: this node serves no more") || log.contains("the process is aborted")).then_some(())
+        (log.contains("woad: this node has stopped serving") || log.contains("aborting the process")).then_some(())
     };
     eventually("the hung node ends", EXIT_TIMEOUT, has_exited).await?;
     drop(flush_fault);
@@ -199,7 +200,10 @@ async fn full_disks_reject_only_growth_and_recover_when_space_is_freed() -> Resu
     let unready = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 503);
     let readiness = eventually("the full follower is unready", TIMEOUT, unready).await?.0;
     ensure!(readiness.body.contains("exhausted"), "{}", readiness.body);
-    ensure!(try_create_client(cluster.node(two)?, &realm, "one-full").await? == 201, "one full disk of three refuses nothing");
+    ensure!(
+        try_create_client(cluster.node(two)?, &realm, "one-full").await? == 201,
+        "one full disk of three refuses nothing"
+    );
 
     // With a majority of disks full, every node rejects writes that create records, but still accepts revocations and
     // deletions.

@@ -5,7 +5,7 @@ use std::process::Output;
 use anyhow::Result;
 use serde_json::{Value, json};
 use tokio::process::Command;
-use woad_tests::{Client, Cluster, Node, Realm, ClusterSetup, program};
+use woad_tests::{Client, Cluster, ClusterSetup, Node, Realm, find_program};
 
 pub(crate) struct Fixture {
     pub(crate) cluster: Cluster,

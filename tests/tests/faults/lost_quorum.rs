@@ -2,7 +2,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use woad_tests::{HttpResponse, Realm, ClusterSetup, eventually};
+use woad_tests::{ClusterSetup, HttpResponse, Realm, eventually};
 
 use crate::fixture::Fixture;
 
@@ -49,7 +49,12 @@ async fn without_a_quorum_only_requests_that_need_one_are_rejected() -> Result<(
         (response.status != 200).then_some(response)
     };
     let (response, _) = eventually("tokens end with the grace", Duration::from_secs(15), is_rejected).await?;
-    ensure!(response.status == 503 && response.error() == "temporarily_unavailable", "{} {}", response.status, response.body);
+    ensure!(
+        response.status == 503 && response.error() == "temporarily_unavailable",
+        "{} {}",
+        response.status,
+        response.body
+    );
     ensure!(lost.elapsed() >= Duration::from_millis(GRACE_MS * 9 / 10), "the grace ended after {:?}", lost.elapsed());
     let start = Instant::now();
     let response = survivor.https.request_token(&fixture.client, "storage.read:/").await?;

@@ -8,22 +8,22 @@
 )]
 
 mod cluster_time;
-mod verify;
 mod deleted_group;
 mod disabled_client;
 mod disk;
+mod durability;
+mod fixture;
 mod late_learner;
 mod late_reader;
 mod lost_quorum;
 mod outbox;
 mod paused_leader;
-mod rolled_back_data;
 mod read_replica;
 mod rebuilt_follower;
 mod removed_node;
 mod replaced_node;
-mod stalled_membership;
+mod rolled_back_data;
 mod session_failover;
-mod durability;
+mod stalled_membership;
 mod verdict;
-mod fixture;
+mod verify;

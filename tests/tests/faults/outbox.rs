@@ -9,7 +9,8 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::{
-    TestCa, Cluster, Exim, WebhookServer, SmtpSink, ReceivedEmail, ClusterSetup, eventually, free_address, skip_test, quick_or_full,
+    Cluster, ClusterSetup, Exim, ReceivedEmail, SmtpSink, TestCa, WebhookServer, eventually, free_address,
+    quick_or_full, skip_test,
 };
 
 const MESSAGES_PATH: &str = "/v1/cluster/messages";
@@ -85,8 +86,10 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
     let hook = WebhookServer::start(hook_address, &ca, dir.path(), RESPONSE_DELAY).await?;
     for round in 0..kills {
         let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
-        eventually("the last round's emails are answered", TIMEOUT, async || (sink.unacknowledged_count() == 0).then_some(()))
-            .await?;
+        eventually("the last round's emails are answered", TIMEOUT, async || {
+            (sink.unacknowledged_count() == 0).then_some(())
+        })
+        .await?;
         sink.hold_responses(true);
         enqueue_batch(&cluster, (leader + round) % 3, &hook_url).await?;
         eventually("a mail is there whose sender does not know it", TIMEOUT, async || {
@@ -123,7 +126,10 @@ async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Resul
     let all_received = async || (sink.emails().len() >= written).then_some(());
     eventually("each mail has arrived", TIMEOUT, all_received).await?;
     let received = count_by_id(sink.emails().iter().map(|email| email.id().to_owned()));
-    ensure!(received.len() == written && received.values().all(|times| *times == 1), "a mail came twice, or not: {received:?}");
+    ensure!(
+        received.len() == written && received.values().all(|times| *times == 1),
+        "a mail came twice, or not: {received:?}"
+    );
 
     let hooks = count_by_id(hook.header_values("webhook-id")?);
     let again: usize = hooks.values().map(|times| times - 1).sum();
@@ -183,7 +189,8 @@ async fn each_email_reaches_exim_once() -> Result<()> {
     let Some(exim) = Exim::start(smtp_address)? else {
         return skip_test("Debian's exim4 is not installed, or this is not root");
     };
-    let mut cluster = Cluster::start_with_config(ClusterSetup::default(), &SmtpSink::config_section(smtp_address)).await?;
+    let mut cluster =
+        Cluster::start_with_config(ClusterSetup::default(), &SmtpSink::config_section(smtp_address)).await?;
     for round in 0..kills {
         for number in 0..emails / kills {
             let to = json!({ "kind": "mail", "to": format!("ann{number}@woad.test") });
@@ -200,12 +207,14 @@ async fn each_email_reaches_exim_once() -> Result<()> {
         node.start(None)?;
         node.wait_until_ready().await?;
     }
-    let settled = async || list_messages(&cluster, "mail", &["waiting", "under-way"]).await.ok()?.is_empty().then_some(());
+    let settled =
+        async || list_messages(&cluster, "mail", &["waiting", "under-way"]).await.ok()?.is_empty().then_some(());
     eventually("nothing is left to be sent", TIMEOUT, settled).await?;
     let in_doubt: Vec<String> = list_messages(&cluster, "mail", &["in-doubt"]).await?.iter().map(message_id).collect();
     let delivered = async || {
         let received = count_deliveries(&exim).ok()?;
-        (received.len() + in_doubt.iter().filter(|id| !received.contains_key(*id)).count() == emails).then_some(received)
+        (received.len() + in_doubt.iter().filter(|id| !received.contains_key(*id)).count() == emails)
+            .then_some(received)
     };
     let (received, _) = eventually("each mail is there, or named", TIMEOUT, delivered).await?;
     ensure!(received.values().all(|times| *times == 1), "a mail came twice: {received:?}");

@@ -17,7 +17,12 @@ const RECOVERY_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Introspects every token repeatedly until `until` has passed and the node has returned a result. All the tokens were
 /// revoked earlier through another node.
-async fn introspect_repeatedly(https: HttpsEndpoint, client: Client, tokens: Vec<String>, until: Instant) -> Result<(usize, usize)> {
+async fn introspect_repeatedly(
+    https: HttpsEndpoint,
+    client: Client,
+    tokens: Vec<String>,
+    until: Instant,
+) -> Result<(usize, usize)> {
     let (mut inactive, mut failed) = (0, 0);
     while Instant::now() < until || (inactive == 0 && Instant::now() < until + RECOVERY_TIMEOUT) {
         for token in &tokens {
@@ -45,7 +50,10 @@ async fn leader_paused_for_longer_than_an_election_serves_nothing_stale_after_re
     }
     // These connections are open when the process is paused, so their requests are read as soon as it resumes.
     let resumed = fixture.node(leader).https.clone();
-    ensure!(resumed.introspect(&fixture.client, &tokens[0]).await?.active() == Some(true), "the token is good at first");
+    ensure!(
+        resumed.introspect(&fixture.client, &tokens[0]).await?.active() == Some(true),
+        "the token is good at first"
+    );
 
     let stopped = Instant::now();
     fixture.node(leader).pause()?;

@@ -2,7 +2,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::{Realm, ClusterSetup, eventually};
+use woad_tests::{ClusterSetup, Realm, eventually};
 
 use crate::fixture::Fixture;
 
@@ -41,7 +41,8 @@ impl Fixture {
 async fn read_replica_serves_all_requests_and_does_not_count_towards_quorum_until_promoted() -> Result<()> {
     const READ_REPLICA: usize = 3;
     let mut fixture = Fixture::with_setup(ClusterSetup { spare: 1, ..ClusterSetup::default() }, json!({})).await?;
-    let created = fixture.node(0).admin.post("/v1/cluster/join-tokens", &json!({ "reader": true })).await?.expect_status(201)?;
+    let created =
+        fixture.node(0).admin.post("/v1/cluster/join-tokens", &json!({ "reader": true })).await?.expect_status(201)?;
     let token = created.json()?["token"].as_str().context("no token")?.to_owned();
     fixture.cluster.register_secret(token.split('.').nth(2).context("no secret")?);
     fixture.cluster.node_mut(READ_REPLICA)?.start(Some(&token))?;
@@ -63,7 +64,8 @@ async fn read_replica_serves_all_requests_and_does_not_count_towards_quorum_unti
     for index in [1, 2] {
         fixture.node(index).pause()?;
     }
-    let unready = async || fixture.node(READ_REPLICA).admin.get("/readyz").await.ok().filter(|response| response.status == 503);
+    let unready =
+        async || fixture.node(READ_REPLICA).admin.get("/readyz").await.ok().filter(|response| response.status == 503);
     let cut_off = eventually("it is unready without a quorum", TIMEOUT, unready).await;
     for index in [1, 2] {
         fixture.node(index).resume()?;

@@ -2,7 +2,7 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use woad_tests::{ClusterSetup, BackgroundWriters, eventually};
+use woad_tests::{BackgroundWriters, ClusterSetup, eventually};
 
 use crate::fixture::Fixture;
 
@@ -16,7 +16,11 @@ impl Fixture {
     }
 
     /// Writes on the given nodes until each of them has purged its log beyond `index`.
-    pub(crate) async fn write_until_purged(&self, node_indices: &[usize], index: u64) -> Result<woad_tests::AcknowledgedWrites> {
+    pub(crate) async fn write_until_purged(
+        &self,
+        node_indices: &[usize],
+        index: u64,
+    ) -> Result<woad_tests::AcknowledgedWrites> {
         let nodes = self.cluster.nodes.iter().filter(|node| node_indices.contains(&node.index));
         let writers = BackgroundWriters::start(nodes.clone(), &self.realm, &self.client, 3);
         let purged = async || {

@@ -25,7 +25,8 @@ async fn a_removed_node_can_neither_talk_to_the_others_nor_serve() -> Result<()>
     ensure!(before == CallOutcome::GrpcStatus(0), "a member is heard: {before:?}");
 
     let path = format!("/v1/cluster/members/{id}");
-    let removed = fixture.node(admin_node).admin.send("DELETE", &path, "", Bytes::new()).await?.expect_status(200)?.json()?;
+    let removed =
+        fixture.node(admin_node).admin.send("DELETE", &path, "", Bytes::new()).await?.expect_status(200)?.json()?;
     for secret in ["/recovery_bundle/cluster_key", "/recovery_bundle/ca_private_key"] {
         fixture.cluster.register_secret(removed.pointer(secret).and_then(Value::as_str).unwrap_or_default());
     }
@@ -33,14 +34,16 @@ async fn a_removed_node_can_neither_talk_to_the_others_nor_serve() -> Result<()>
     for index in [leader, admin_node] {
         let call = async || {
             let outcome = peer::call(fixture.node(index).peer_address, Some(&identity), "Hello", &hello).await.ok()?;
-            matches!(outcome, CallOutcome::GrpcStatus(peer::PERMISSION_DENIED) | CallOutcome::Disconnected).then_some(())
+            matches!(outcome, CallOutcome::GrpcStatus(peer::PERMISSION_DENIED) | CallOutcome::Disconnected)
+                .then_some(())
         };
         eventually("its calls are refused", TIMEOUT, call).await?;
         let status = fixture.node(index).status().await?;
         let members = status.get("members").and_then(Value::as_array).map_or(0, Vec::len);
         ensure!(members == 2, "{members} members at node {}", index + 1);
     }
-    let unready = async || fixture.node(removed_index).admin.get("/readyz").await.ok().filter(|answer| answer.status == 503);
+    let unready =
+        async || fixture.node(removed_index).admin.get("/readyz").await.ok().filter(|answer| answer.status == 503);
     eventually("the removed node is unready", TIMEOUT, unready).await?;
 
     let path = format!("/v1/realms/{}/clients", fixture.realm.id);

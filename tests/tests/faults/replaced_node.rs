@@ -7,7 +7,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 use tokio::process::{Child, Command};
-use woad_tests::{Node, ClusterSetup, eventually, program};
+use woad_tests::{ClusterSetup, Node, eventually, find_program};
 
 use crate::fixture::Fixture;
 
@@ -16,7 +16,12 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 fn spawn_replace_command(node: &Node, old: u64, token: &Path) -> Result<Child> {
     let mut command = Command::new(find_program("woadctl")?);
-    command.arg("--socket").arg(node.data_dir().join("woad.sock")).args(["cluster", "replace", &old.to_string(), "--yes"]);
+    command.arg("--socket").arg(node.data_dir().join("woad.sock")).args([
+        "cluster",
+        "replace",
+        &old.to_string(),
+        "--yes",
+    ]);
     command.arg("--destroyed").arg("--token-file").arg(token);
     Ok(command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true).spawn()?)
 }
@@ -44,7 +49,9 @@ async fn a_lost_node_is_replaced_in_one_step_that_can_be_interrupted() -> Result
 
     fixture.cluster.node_mut(3)?.start(Some(token.trim()))?;
     fixture.cluster.node_mut(3)?.wait_until_ready().await?;
-    let output = tokio::time::timeout(TIMEOUT, spawn_replace_command(fixture.node(admin_node), old, &file)?.wait_with_output()).await??;
+    let output =
+        tokio::time::timeout(TIMEOUT, spawn_replace_command(fixture.node(admin_node), old, &file)?.wait_with_output())
+            .await??;
     let stderr = String::from_utf8(output.stderr)?;
     ensure!(output.status.success() && stderr.contains("node 4 has taken over"), "{stderr}");
     ensure!(fs::read_to_string(&file)? == token, "another token was made, although the new node had joined");
@@ -56,7 +63,9 @@ async fn a_lost_node_is_replaced_in_one_step_that_can_be_interrupted() -> Result
     };
     let (members, _) = eventually("the old member is gone", TIMEOUT, without_old).await?;
     ensure!(members.len() == 3 && members.iter().all(|member| member["voter"] == true), "{members:?}");
-    let again = tokio::time::timeout(TIMEOUT, spawn_replace_command(fixture.node(admin_node), old, &file)?.wait_with_output()).await??;
+    let again =
+        tokio::time::timeout(TIMEOUT, spawn_replace_command(fixture.node(admin_node), old, &file)?.wait_with_output())
+            .await??;
     ensure!(again.status.success(), "said again, it is done: {}", String::from_utf8(again.stderr)?);
     fixture.cluster.finish().await
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
-use woad_tests::{Node, Realm, eventually, program};
+use woad_tests::{Node, Realm, eventually, find_program};
 
 use crate::fixture::Fixture;
 
@@ -50,13 +50,22 @@ async fn rolled_back_data_directory_is_rejected_by_the_leader_and_the_node_rejoi
     fixture.node(leader).https.revoke(&fixture.client, &token).await?.expect_status(200)?;
     for number in 0..20 {
         let path = format!("/v1/realms/{}/clients", fixture.realm.id);
-        fixture.node(leader).admin.post(&path, &Realm::client_body(&format!("later-{number}"))).await?.expect_status(201)?;
+        fixture
+            .node(leader)
+            .admin
+            .post(&path, &Realm::client_body(&format!("later-{number}")))
+            .await?
+            .expect_status(201)?;
     }
     let last = fixture.node(leader).status_number("last_log").await?;
-    let is_caught_up = async || (find_member(fixture.node(leader), id).await?["matched"].as_u64()? >= last).then_some(());
+    let is_caught_up =
+        async || (find_member(fixture.node(leader), id).await?["matched"].as_u64()? >= last).then_some(());
     eventually("the leader knows that the follower has it all", TIMEOUT, is_caught_up).await?;
     fixture.cluster.nodes[follower].terminate().await?;
-    ensure!(fixture.cluster.wait_for_leader(&[leader, (leader + 2) % 3]).await? == leader, "the leader is still the same");
+    ensure!(
+        fixture.cluster.wait_for_leader(&[leader, (leader + 2) % 3]).await? == leader,
+        "the leader is still the same"
+    );
     fs::remove_dir_all(&data)?;
     fs::rename(&older, &data)?;
 
@@ -93,7 +102,7 @@ async fn rolled_back_data_directory_is_rejected_by_the_leader_and_the_node_rejoi
     drop(typed);
     let output = child.wait_with_output().await?;
     let message = String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success() && message.contains("it votes") && message.contains("damaged-"), "{message}");
+    ensure!(output.status.success() && message.contains(", a voter") && message.contains("damaged-"), "{message}");
 
     fixture.cluster.nodes[follower].start(None)?;
     fixture.cluster.nodes[follower].wait_until_ready().await?;

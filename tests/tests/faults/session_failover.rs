@@ -1,5 +1,5 @@
 use anyhow::{Result, ensure};
-use woad_tests::{TestApplication, Browser, ClientType, TestUser, TokenSet};
+use woad_tests::{Browser, ClientType, TestApplication, TestUser, TokenSet};
 
 use crate::fixture::Fixture;
 

@@ -53,7 +53,10 @@ async fn wait_for_log(node: &Node, message: &str) -> Result<()> {
 /// Runs `disrupt` with the index of a leader that is probing a hung learner, and requires that the leader logs `message`
 /// before a probe ends. A busy machine can miss the probe, so the scenario is then repeated. A leader that waits for the
 /// probe fails every time.
-async fn expect_log_during_probe(message: &str, disrupt: impl AsyncFn(&mut Fixture, usize) -> Result<()>) -> Result<()> {
+async fn expect_log_during_probe(
+    message: &str,
+    disrupt: impl AsyncFn(&mut Fixture, usize) -> Result<()>,
+) -> Result<()> {
     for _ in 0..3 {
         let mut fixture = Fixture::new().await?;
         let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
@@ -108,7 +111,8 @@ async fn a_removal_returns_the_new_recovery_bundle_although_a_voters_flush_hangs
     let key = bundle["cluster_key"].as_str().context("the bundle has no cluster key")?.trim();
     fixture.cluster.register_secret(key);
     for node in fixture.other_nodes(removed) {
-        let uses_key = async || (fs::read_to_string(node.data_dir().join("cluster.key")).ok()?.trim() == key).then_some(());
+        let uses_key =
+            async || (fs::read_to_string(node.data_dir().join("cluster.key")).ok()?.trim() == key).then_some(());
         eventually("the bundle's key becomes the cluster key", TIMEOUT, uses_key).await?;
     }
     fixture.cluster.nodes[removed].terminate().await?;
@@ -170,7 +174,8 @@ async fn leadership_is_not_transferred_to_a_voter_whose_disk_hangs() -> Result<(
     // Of two followers that are caught up, the one with the higher id is preferred.
     let followers: Vec<&Node> = fixture.other_nodes(leader).collect();
     let flush_fault = FlushFault::inject(followers[1], HANG).await?;
-    let response = fixture.node(leader).admin.post("/v1/cluster/transfer", &json!({})).await?.expect_status(200)?.json()?;
+    let response =
+        fixture.node(leader).admin.post("/v1/cluster/transfer", &json!({})).await?.expect_status(200)?.json()?;
     ensure!(response["leader"] == followers[0].status_number("node").await?, "{response}");
     drop(flush_fault);
     fixture.cluster.finish().await
@@ -237,12 +242,12 @@ async fn a_stopping_leader_hands_over_while_it_probes_a_hung_learner() -> Result
         fixture.cluster.nodes[leader].terminate().await?;
         fixture.cluster.nodes[leader].start(None)
     };
-    expect_log_during_probe("leadership handed over", restart).await
+    expect_log_during_probe("leadership transferred", restart).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_whose_disk_hangs_starts_its_handover_while_it_probes_a_hung_learner() -> Result<()> {
-    const HANDOVER_STARTED: &str = "leadership is given away";
+    const HANDOVER_STARTED: &str = "transferring leadership";
     if !can_trace()? {
         return Ok(());
     }

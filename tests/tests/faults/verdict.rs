@@ -3,15 +3,18 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
-use woad_tests::{Cluster, Node, eventually, program};
+use woad_tests::{Cluster, Node, eventually, find_program};
 
 /// A member is considered unresponsive after three seconds; the rest is a margin for busy machines.
 const DETECTION_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Runs `woadctl` against a node and returns its standard output and exit code.
 fn run_woadctl(node: &Node, args: &[&str]) -> Result<(String, Option<i32>)> {
-    let output =
-        Command::new(find_program("woadctl")?).arg("--socket").arg(node.data_dir().join("woad.sock")).args(args).output()?;
+    let output = Command::new(find_program("woadctl")?)
+        .arg("--socket")
+        .arg(node.data_dir().join("woad.sock"))
+        .args(args)
+        .output()?;
     Ok((String::from_utf8(output.stdout)?, output.status.code()))
 }
 
@@ -50,7 +53,8 @@ async fn every_node_reports_the_same_cluster_health() -> Result<()> {
     let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
     let (first, second) = ((leader + 1) % 3, (leader + 2) % 3);
     cluster.node_mut(first)?.kill().await?;
-    wait_for_verdict(&cluster, &[leader, second], &format!("degraded: node {} has been silent for ", first + 1), 0).await?;
+    wait_for_verdict(&cluster, &[leader, second], &format!("degraded: node {} has been silent for ", first + 1), 0)
+        .await?;
     cluster.node_mut(leader)?.kill().await?;
     wait_for_verdict(&cluster, &[second], "NO QUORUM: 1 of 3 voters can be reached from here", 1).await?;
     for index in [first, leader] {

@@ -34,7 +34,10 @@ async fn replicas_are_equal_and_audit_chains_intact_after_the_leader_is_killed()
     // A client with a wrong secret, whose rejected attempts are counted on one node.
     let mut wrong_client = fixture.client.clone();
     wrong_client.secret = "not its secret".to_owned();
-    ensure!(fixture.node(follower).https.request_token(&wrong_client, "").await?.status == 401, "a wrong secret was right");
+    ensure!(
+        fixture.node(follower).https.request_token(&wrong_client, "").await?.status == 401,
+        "a wrong secret was right"
+    );
     fixture.cluster.nodes[leader].kill().await?;
     fixture.cluster.wait_for_leader(&[follower, (leader + 2) % 3]).await?;
     let missing = woadctl(fixture.node(follower), &["cluster", "verify", "--within", "2"]).await?;
@@ -50,14 +53,20 @@ async fn replicas_are_equal_and_audit_chains_intact_after_the_leader_is_killed()
     for realm_args in [vec![], vec!["--realm", realm.as_str()]] {
         for node in &fixture.cluster.nodes {
             let stdout = run_woadctl(node, &[&["audit", "verify"], realm_args.as_slice()].concat()).await?;
-            ensure!(stdout.starts_with("the chain holds"), "{stdout}");
+            ensure!(stdout.starts_with("the chain is valid"), "{stdout}");
         }
     }
-    let events =
-        run_woadctl(fixture.node(follower), &["audit", "list", "--realm", &realm, "--count", "100", "--output", "json"]).await?;
+    let events = run_woadctl(
+        fixture.node(follower),
+        &["audit", "list", "--realm", &realm, "--count", "100", "--output", "json"],
+    )
+    .await?;
     ensure!(events.contains("refused") && events.contains("\"kind\": \"client\""), "{events}");
 
-    let (export, altered) = (fixture.node(follower).data_dir().join("chain.jsonl"), fixture.node(follower).data_dir().join("altered.jsonl"));
+    let (export, altered) = (
+        fixture.node(follower).data_dir().join("chain.jsonl"),
+        fixture.node(follower).data_dir().join("altered.jsonl"),
+    );
     let path = |path: &Path| path.to_string_lossy().into_owned();
     run_woadctl(fixture.node(follower), &["audit", "export", "--realm", &realm, "--file", &path(&export)]).await?;
     run_woadctl(fixture.node(follower), &["audit", "verify", "--file", &path(&export)]).await?;

@@ -6,9 +6,9 @@ use std::process::Stdio;
 use anyhow::{Context as _, Result, ensure};
 use rustix::process::{Resource, Rlimit, setrlimit};
 use tokio::process::Command;
-use woad_tests::{BackgroundWriters, eventually, program};
+use woad_tests::{BackgroundWriters, eventually, find_program};
 
-use crate::fixture::{TIMEOUT, Fixture, source_ip, connect_from};
+use crate::fixture::{Fixture, TIMEOUT, connect_from, source_ip};
 
 /// A node needs at least 1,536 file descriptors.
 const FILE_LIMIT: u64 = 1_600;
@@ -76,7 +76,10 @@ async fn connections_do_not_starve_raft_of_descriptors_and_a_low_limit_fails_sta
     drop(writers.stop().await);
 
     let mut command = Command::new("prlimit");
-    command.arg(format!("--nofile={INSUFFICIENT_FILE_LIMIT}:{INSUFFICIENT_FILE_LIMIT}")).arg(find_program("woad")?).arg("--config");
+    command
+        .arg(format!("--nofile={INSUFFICIENT_FILE_LIMIT}:{INSUFFICIENT_FILE_LIMIT}"))
+        .arg(find_program("woad")?)
+        .arg("--config");
     command.arg(fixture.target().config_path()).env_clear().stdin(Stdio::null());
     let started = command.output().await?;
     let output = String::from_utf8_lossy(&started.stderr).into_owned() + &String::from_utf8_lossy(&started.stdout);

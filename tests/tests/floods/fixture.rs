@@ -51,7 +51,13 @@ impl Fixture {
     }
 
     /// Waits until a metric of the target node reaches `minimum`.
-    pub(crate) async fn wait_for_metric(&self, description: &str, name: &str, labels: &[(&str, &str)], minimum: f64) -> Result<()> {
+    pub(crate) async fn wait_for_metric(
+        &self,
+        description: &str,
+        name: &str,
+        labels: &[(&str, &str)],
+        minimum: f64,
+    ) -> Result<()> {
         let check = async || self.metric(name, labels).await.ok().filter(|count| *count >= minimum).map(drop);
         eventually(description, TIMEOUT, check).await.map(drop)
     }
@@ -121,7 +127,11 @@ pub(crate) async fn connect_from(from: IpAddr, to: SocketAddr) -> Result<TcpStre
 }
 
 /// Opens `count` connections that send nothing.
-pub(crate) async fn open_idle_connections(count: usize, from: impl Fn(usize) -> IpAddr, to: SocketAddr) -> Result<Vec<TcpStream>> {
+pub(crate) async fn open_idle_connections(
+    count: usize,
+    from: impl Fn(usize) -> IpAddr,
+    to: SocketAddr,
+) -> Result<Vec<TcpStream>> {
     let mut connections = Vec::with_capacity(count);
     for number in 0..count {
         connections.push(connect_from(from(number), to).await?);

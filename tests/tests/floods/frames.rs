@@ -45,7 +45,8 @@ fn encode_headers(host: &str, post: bool) -> Vec<u8> {
 
 fn build_floods(host: &str) -> Vec<(&'static str, Vec<u8>)> {
     let (get, post) = (encode_headers(host, false), encode_headers(host, true));
-    let repeat_frames = |build_frame: &dyn Fn(u32) -> Vec<u8>| (0..FRAMES_PER_FLOOD).map(build_frame).collect::<Vec<_>>().concat();
+    let repeat_frames =
+        |build_frame: &dyn Fn(u32) -> Vec<u8>| (0..FRAMES_PER_FLOOD).map(build_frame).collect::<Vec<_>>().concat();
     let first = encode_frame(HEADERS, END_HEADERS, 1, &post);
     // The header limit is 16 KiB. This header list expands to 1 MiB from one entry of the dynamic table.
     let mut huge = get.clone();
@@ -61,14 +62,23 @@ fn build_floods(host: &str) -> Vec<(&'static str, Vec<u8>)> {
                 [request, encode_frame(RST_STREAM, 0, stream, &8u32.to_be_bytes())].concat()
             }),
         ),
-        ("continuations", [encode_frame(HEADERS, 0, 1, &get), repeat_frames(&|_| encode_frame(CONTINUATION, 0, 1, &[]))].concat()),
+        (
+            "continuations",
+            [encode_frame(HEADERS, 0, 1, &get), repeat_frames(&|_| encode_frame(CONTINUATION, 0, 1, &[]))].concat(),
+        ),
         ("empty data", [first.clone(), repeat_frames(&|_| encode_frame(DATA, 0, 1, &[]))].concat()),
         ("data of one byte", [first, repeat_frames(&|_| encode_frame(DATA, 0, 1, b"a"))].concat()),
         ("pings", repeat_frames(&|_| encode_frame(PING, 0, 0, &[7; 8]))),
-        ("settings", repeat_frames(&|number| encode_frame(SETTINGS, 0, 0, &[&[0, 4], &number.to_be_bytes()[..]].concat()))),
+        (
+            "settings",
+            repeat_frames(&|number| encode_frame(SETTINGS, 0, 0, &[&[0, 4], &number.to_be_bytes()[..]].concat())),
+        ),
         ("window updates", repeat_frames(&|_| encode_frame(WINDOW_UPDATE, 0, 0, &1u32.to_be_bytes()))),
         ("frames of no kind", repeat_frames(&|_| encode_frame(0xfa, 0, 0, b"?"))),
-        ("a huge header list", repeat_frames(&|number| encode_frame(HEADERS, END_STREAM | END_HEADERS, number * 2 + 1, &huge))),
+        (
+            "a huge header list",
+            repeat_frames(&|number| encode_frame(HEADERS, END_STREAM | END_HEADERS, number * 2 + 1, &huge)),
+        ),
     ]
 }
 
@@ -93,7 +103,8 @@ async fn frame_floods_close_their_connection_and_leak_no_memory() -> Result<()> 
         }
     }
     let after = fixture.metric("process_resident_memory_bytes", &[]).await?;
-    let flooded = fixture.metric("woad_connections_closed_total", &[("listener", "https"), ("reason", "flood")]).await?;
+    let flooded =
+        fixture.metric("woad_connections_closed_total", &[("listener", "https"), ("reason", "flood")]).await?;
     println!("{flooded} floods counted; {} MiB before, {} after", before / 1_048_576.0, after / 1_048_576.0);
     ensure!(open.is_empty(), "the connection stays open: {open:?}");
     ensure!(flooded >= 4.0, "{flooded}");

@@ -54,7 +54,8 @@ async fn wrong_credentials_are_throttled_by_client_or_ip_without_affecting_other
     ensure!(response.status == 429 && !response.header("retry-after").is_empty(), "{}", response.status);
     // This node learns of a new client shortly after the node that created it.
     let third = fixture.cluster.create_client(0, &fixture.realm, "third").await?;
-    let is_issued = async || endpoint.request_token(&third, "storage.read:/").await.ok().filter(|response| response.status == 200);
+    let is_issued =
+        async || endpoint.request_token(&third, "storage.read:/").await.ok().filter(|response| response.status == 200);
     eventually("a client that there is gets its token", Duration::from_secs(10), is_issued).await?;
 
     // A caller with valid credentials at the same IP address is never throttled.

@@ -6,7 +6,9 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use anyhow::{Result, ensure};
 use woad_tests::{BackgroundWriters, eventually};
 
-use crate::fixture::{TIMEOUT, TARGET, Fixture, source_ip, connect_from, read_metric, open_idle_connections, raise_file_limit};
+use crate::fixture::{
+    Fixture, TARGET, TIMEOUT, connect_from, open_idle_connections, raise_file_limit, read_metric, source_ip,
+};
 
 /// The number that the fault matrix specifies.
 const CONNECTIONS: usize = 5_000;
@@ -35,7 +37,12 @@ async fn five_thousand_idle_connections_do_not_block_https_clients() -> Result<(
     println!("one address: {open} of {CONNECTIONS} connections are held");
     endpoint.obtain_token(&fixture.client).await?;
 
-    let many = open_idle_connections(CONNECTIONS, |number| source_ip(u8::try_from(number % 200).unwrap_or_default()), target_address).await?;
+    let many = open_idle_connections(
+        CONNECTIONS,
+        |number| source_ip(u8::try_from(number % 200).unwrap_or_default()),
+        target_address,
+    )
+    .await?;
     let open = eventually("all have theirs", TIMEOUT, async || held(MAX_TOTAL).await).await?.0;
     println!("two hundred addresses: {open} of {} connections are held", 2 * CONNECTIONS);
     for _ in 0..20 {
@@ -59,7 +66,12 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
         for node in &fixture.cluster.nodes {
             let target_address = node.peer_address;
             all.push(
-                open_idle_connections(CONNECTIONS / 3, |number| source_ip(u8::try_from(number % 100).unwrap_or_default()), target_address).await?,
+                open_idle_connections(
+                    CONNECTIONS / 3,
+                    |number| source_ip(u8::try_from(number % 100).unwrap_or_default()),
+                    target_address,
+                )
+                .await?,
             );
         }
         anyhow::Ok(all)

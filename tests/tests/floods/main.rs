@@ -4,11 +4,11 @@
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
 mod descriptors;
+mod fixture;
 mod frames;
 mod guesses;
-mod password_hashing;
 mod idle;
 mod memory;
+mod password_hashing;
 mod rates;
 mod slow;
-mod fixture;

@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 use woad_tests::raw::RawConnection;
 use woad_tests::{eventually, skip_test};
 
-use crate::fixture::{TIMEOUT, TARGET, Fixture, raise_file_limit};
+use crate::fixture::{Fixture, TARGET, TIMEOUT, raise_file_limit};
 
 const MEMORY_LIMIT_BYTES: u64 = 256 * 1024 * 1024;
 /// The number of concurrent requests, each with a form close to the maximum size.

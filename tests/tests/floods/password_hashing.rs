@@ -5,13 +5,17 @@ use std::time::{Duration, Instant};
 use anyhow::{Result, ensure};
 use http::Method;
 use tokio::task::JoinSet;
-use woad_tests::{TestApplication, Browser, ClientType, PASSWORD, TestUser};
+use woad_tests::{Browser, ClientType, PASSWORD, TestApplication, TestUser};
 
 use crate::fixture::Fixture;
 
 const LOGINS: usize = 200;
 
-async fn measure_introspection_p99(fixture: &Fixture, token: &str, until: impl Fn() -> bool) -> Result<(Duration, usize)> {
+async fn measure_introspection_p99(
+    fixture: &Fixture,
+    token: &str,
+    until: impl Fn() -> bool,
+) -> Result<(Duration, usize)> {
     let mut latencies = Vec::new();
     while latencies.len() < 100 || !until() {
         let start = Instant::now();

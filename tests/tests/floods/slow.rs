@@ -6,7 +6,7 @@ use anyhow::Result;
 use tokio::io::AsyncWriteExt as _;
 use woad_tests::raw::RawConnection;
 
-use crate::fixture::{Fixture, source_ip, open_idle_connections, raise_file_limit};
+use crate::fixture::{Fixture, open_idle_connections, raise_file_limit, source_ip};
 
 /// The number of slow clients of each kind.
 const SLOW_CLIENTS: usize = 100;

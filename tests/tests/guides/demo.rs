@@ -7,9 +7,9 @@ use std::process::{Child, Command, Stdio};
 
 use anyhow::{Context as _, Result, ensure};
 use rustix::process::{Pid, Signal, kill_process};
-use woad_tests::guide::script::{render_for_demo, has_required_tools};
+use woad_tests::find_program;
+use woad_tests::guide::script::{has_required_tools, render_for_demo};
 use woad_tests::guide::{GuideSandbox, block, read_page};
-use woad_tests::program;
 
 /// A search path that does not contain the Woad binaries.
 const PATH: &str = "/usr/bin:/bin";
@@ -89,8 +89,9 @@ fn demo_suggests_commands_supports_the_guides_and_cleans_up() -> Result<()> {
 
     let banner = read_until("Ctrl-C")?;
     let env_file = find_line_after(&banner, ". ")?;
-    let secret =
-        run_shell(&format!(". {env_file}\nwoadctl realm show \"$WOAD_REALM\" >/dev/null\necho \"$WOAD_CLIENT_SECRET\""))?;
+    let secret = run_shell(&format!(
+        ". {env_file}\nwoadctl realm show \"$WOAD_REALM\" >/dev/null\necho \"$WOAD_CLIENT_SECRET\""
+    ))?;
     ensure!(secret.len() > 40 && !banner.contains(secret.trim()), "a secret is on the screen:\n{banner}");
     let check = find_line_after(&banner, "woadctl voms check ")?;
     run_shell(&format!(". {env_file}\n. \"$WOAD_VOMS_DIR/env\"\nwoadctl voms check {check}"))?;

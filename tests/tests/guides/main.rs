@@ -8,7 +8,9 @@ use std::fs;
 
 use anyhow::{Context as _, Result, ensure};
 use woad_tests::guide::script::render_for_hosts;
-use woad_tests::guide::{CommandBlock, GuideSandbox, cluster_setup_blocks, block, read_page as read, repository_root, script};
+use woad_tests::guide::{
+    CommandBlock, GuideSandbox, block, cluster_setup_blocks, read_page as read, repository_root, script,
+};
 
 #[test]
 fn backup_guide_works_as_written() -> Result<()> {

@@ -7,9 +7,9 @@ use http::Method;
 use serde_json::{Value, json};
 use woad_tests::{Client, PASSWORD, TestUser};
 
+use crate::fixture::{Fixture, merge, page_contains, token_groups};
 use crate::mock_oidc_provider::MockProvider;
 use crate::oidc_provider::{mira_claims, start_with_provider};
-use crate::fixture::{Fixture, token_groups, page_contains, merge};
 
 fn endpoint_response(group: &str) -> Value {
     json!({ "groups": [{ "name": group }], "authorizations": { "site": ["cern", "desy"] } })
@@ -22,7 +22,9 @@ async fn endpoint_decides_the_groups_and_is_queried_again_before_a_token_is_issu
     fixture.update_source("op", &settings).await?;
     provider.set_response("/people?1001", 200, endpoint_response("atlas"));
     let tokens = provider.sign_in(&fixture, "op", &merge(&mira_claims(), &json!({ "groups": ["claimed"] }))).await?;
-    ensure!(token_groups(&tokens)? == "/op /op/atlas" && provider.requests_to("/people")[0].authorization == "Basic dTpw");
+    ensure!(
+        token_groups(&tokens)? == "/op /op/atlas" && provider.requests_to("/people")[0].authorization == "Basic dTpw"
+    );
     ensure!(fixture.get_user("mira").await?["attributes"][0]["value"] == "cern,desy");
     provider.set_response("/people?1001", 200, endpoint_response("cms"));
     let tokens = fixture.refresh(&tokens).await?;
@@ -47,10 +49,15 @@ async fn endpoint_verifies_the_passwords_of_a_legacy_user_table() -> Result<()> 
     let service = MockProvider::start(&fixture).await?;
     let settings = json!({ "endpoint": format!("{}/people", service.origin), "certificate": fixture.ca.pem() });
     fixture.create_source("old", "endpoint", &settings).await?;
-    service.set_response(&format!("/people?{PASSWORD}"), 200, merge(&endpoint_response("atlas"), &json!({ "id": 17, "userid": "ben" })));
+    service.set_response(
+        &format!("/people?{PASSWORD}"),
+        200,
+        merge(&endpoint_response("atlas"), &json!({ "id": 17, "userid": "ben" })),
+    );
     ensure!(fixture.failed_login_status("ben", "another password").await? == 403);
     ensure!(
-        token_groups(&fixture.sign_in("Ben").await?)? == "/old /old/atlas" && fixture.get_user("ben").await?["external_id"] == "17"
+        token_groups(&fixture.sign_in("Ben").await?)? == "/old /old/atlas"
+            && fixture.get_user("ben").await?["external_id"] == "17"
     );
     service.state().is_down = true;
     ensure!(fixture.failed_login_status("ben", PASSWORD).await? == 503);
@@ -90,7 +97,9 @@ async fn saml_linked_accounts_and_local_passwords_query_the_endpoint() -> Result
     fixture.update_source("op", &json!({ "endpoint": format!("{}/people", provider.origin), "max_age": "0" })).await?;
     let client = json!({ "client_name": "wiki", "scope": "openid", "approved_for_everybody": true, "saml_metadata": SAML_METADATA });
     fixture.call("POST", "/clients", &json!({ "client_id": "wiki", "client": client })).await?.expect_status(201)?;
-    let set_listed = |is_listed| provider.set_response("/people?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"));
+    let set_listed = |is_listed| {
+        provider.set_response("/people?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"))
+    };
     set_listed(true);
     provider.sign_in(&fixture, "op", &mira_claims()).await?;
     fixture.call("PUT", "/users/name:mira/password", &json!({ "password": PASSWORD })).await?.expect_status(204)?;
@@ -121,7 +130,8 @@ async fn saml_linked_accounts_and_local_passwords_query_the_endpoint() -> Result
 async fn user_who_left_loses_their_tokens_and_their_client_even_if_the_name_is_reused() -> Result<()> {
     let fixture = Fixture::new(1).await?;
     let service = MockProvider::start(&fixture).await?;
-    let settings = json!({ "endpoint": format!("{}/people", service.origin), "certificate": fixture.ca.pem(), "max_age": "0" });
+    let settings =
+        json!({ "endpoint": format!("{}/people", service.origin), "certificate": fixture.ca.pem(), "max_age": "0" });
     fixture.create_source("old", "endpoint", &settings).await?;
     let respond = |status, id| {
         for query in [PASSWORD, "ben"] {
@@ -136,8 +146,11 @@ async fn user_who_left_loses_their_tokens_and_their_client_even_if_the_name_is_r
     let tokens = fixture.sign_in("ben").await?;
     let create = async |id: &str, scope: &str| {
         let client = json!({ "client_name": id, "grant_types": ["client_credentials"], "scope": scope });
-        let created =
-            fixture.call("POST", "/clients", &json!({ "client_id": id, "client": client })).await?.expect_status(201)?.json()?;
+        let created = fixture
+            .call("POST", "/clients", &json!({ "client_id": id, "client": client }))
+            .await?
+            .expect_status(201)?
+            .json()?;
         anyhow::Ok(Client {
             id: id.to_owned(),
             secret: created["client_secret"].as_str().unwrap_or_default().to_owned(),
@@ -145,7 +158,8 @@ async fn user_who_left_loses_their_tokens_and_their_client_even_if_the_name_is_r
     };
     let (job, admin) = (create("job", "compute.read compute.create").await?, create("admin", "iam:admin.write").await?);
     let admin = fixture.endpoint().request_token(&admin, "iam:admin.write").await?.expect_status(200)?.json()?;
-    let path = format!("/iam/api/clients/job/owners/{}", fixture.get_user("ben").await?["id"].as_str().unwrap_or_default());
+    let path =
+        format!("/iam/api/clients/job/owners/{}", fixture.get_user("ben").await?["id"].as_str().unwrap_or_default());
     let request =
         fixture.endpoint().request(Method::POST, &path).bearer_auth(admin["access_token"].as_str().unwrap_or_default());
     fixture.endpoint().send(request).await?.expect_status(201)?;
@@ -154,7 +168,8 @@ async fn user_who_left_loses_their_tokens_and_their_client_even_if_the_name_is_r
     let broker = create("broker", "compute.read").await?;
     fixture.call("PATCH", "/clients/broker", &json!({ "grant_types": [exchange] })).await?.expect_status(200)?;
     fixture.call("POST", "/exchange-policies", &json!({ "rule": "PERMIT" })).await?.expect_status(201)?;
-    let subject = woad_tests::TokenSet::from_response(fixture.endpoint().request_token(&job, "compute.read").await?)?.access;
+    let subject =
+        woad_tests::TokenSet::from_response(fixture.endpoint().request_token(&job, "compute.read").await?)?.access;
     let form = [("grant_type", exchange), ("subject_token", &subject), ("scope", "compute.read")];
     for (status, expected) in [(200, 200), (404, 400)] {
         respond(status, 17);
@@ -163,10 +178,14 @@ async fn user_who_left_loses_their_tokens_and_their_client_even_if_the_name_is_r
     ensure!(fixture.call("GET", "/clients/job", &Value::Null).await?.json()?["blocked_owners"] == json!(["ben"]));
     for (status, id, is_listed) in [(200, 17, true), (404, 17, false), (200, 99, false), (200, 17, true)] {
         respond(status, id);
-        ensure!((fixture.endpoint().request_token(&job, "compute.read").await?.status == 200) == is_listed, "{status} {id}");
+        ensure!(
+            (fixture.endpoint().request_token(&job, "compute.read").await?.status == 200) == is_listed,
+            "{status} {id}"
+        );
     }
-    let userinfo =
-        async || fixture.endpoint().send(fixture.endpoint().request(Method::GET, "/userinfo").bearer_auth(&tokens.access)).await;
+    let userinfo = async || {
+        fixture.endpoint().send(fixture.endpoint().request(Method::GET, "/userinfo").bearer_auth(&tokens.access)).await
+    };
     userinfo().await?.expect_status(200)?;
     respond(404, 17);
     ensure!(fixture.failed_login_status("ben", PASSWORD).await? == 403);
@@ -198,7 +217,9 @@ async fn user_moved_to_an_endpoint_by_name_keeps_their_tokens() -> Result<()> {
 async fn session_is_valid_again_when_its_user_returns_unless_they_signed_out() -> Result<()> {
     let (fixture, provider) = start_with_provider(&json!({})).await?;
     fixture.update_source("op", &json!({ "endpoint": format!("{}/people", provider.origin), "max_age": "0" })).await?;
-    let set_listed = |is_listed| provider.set_response("/people?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"));
+    let set_listed = |is_listed| {
+        provider.set_response("/people?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"))
+    };
     set_listed(true);
     let (mut browser, _) = provider.log_in(&fixture, "op", &mira_claims()).await?;
     for is_listed in [true, false, true, false] {

@@ -7,8 +7,8 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_tests::{
-    AdminClient, HttpResponse, TestApplication, TestCa, Browser, Client, Cluster, HttpsEndpoint, LoadBalancer, ClientType, PASSWORD, BrowserPage, Realm,
-    ClusterSetup, Slapd, TokenSet, eventually, program, tools,
+    AdminClient, Browser, BrowserPage, Client, ClientType, Cluster, ClusterSetup, HttpResponse, HttpsEndpoint,
+    LoadBalancer, PASSWORD, Realm, Slapd, TestApplication, TestCa, TokenSet, eventually, find_program, tools,
 };
 
 pub(crate) const SCOPE: &str = "openid profile email offline_access wlcg.groups";
@@ -66,7 +66,14 @@ impl Fixture {
 
     /// Starts a cluster with `lines` added to the `outgoing` section of each node's configuration.
     pub(crate) async fn with_outgoing(nodes: usize, lines: &str) -> Result<Self> {
-        Self::from_cluster(Cluster::start_with_config(ClusterSetup { nodes, ..ClusterSetup::default() }, &format!("{OUTGOING}{lines}")).await?).await
+        Self::from_cluster(
+            Cluster::start_with_config(
+                ClusterSetup { nodes, ..ClusterSetup::default() },
+                &format!("{OUTGOING}{lines}"),
+            )
+            .await?,
+        )
+        .await
     }
 
     /// Starts a single-node cluster that can run alongside another cluster.
@@ -78,7 +85,8 @@ impl Fixture {
         let nodes = cluster.nodes.len();
         let gate = cluster.start_load_balancer().await?;
         let realm = cluster.create_realm_behind(&gate, 0, json!({ "default_profile": "wlcg" })).await?;
-        let portal = TestApplication::register(&cluster.node(0)?.admin, &realm, "portal", ClientType::Confidential).await?;
+        let portal =
+            TestApplication::register(&cluster.node(0)?.admin, &realm, "portal", ClientType::Confidential).await?;
         let storage = cluster.create_client(0, &realm, "storage").await?;
         cluster.register_secret(PASSWORD);
         cluster.register_secret(Slapd::BIND_PASSWORD);
@@ -99,7 +107,11 @@ impl Fixture {
         let fixture = Self::new(nodes).await?;
         let slapd = Slapd::start(entries, &fixture.ca).await?;
         fixture
-            .create_source("lab", "openldap", &merge(&merge(&slapd.source_settings(), &json!({ "sync_every": "0" })), settings))
+            .create_source(
+                "lab",
+                "openldap",
+                &merge(&merge(&slapd.source_settings(), &json!({ "sync_every": "0" })), settings),
+            )
             .await?;
         Ok((fixture, slapd))
     }
@@ -144,8 +156,11 @@ impl Fixture {
 
     /// Synchronises a source and returns the report.
     pub(crate) async fn sync(&self, id: &str) -> Result<Value> {
-        let run =
-            self.call("POST", &format!("/identity-managers/{id}/sync"), &Value::Null).await?.expect_status(200)?.json()?;
+        let run = self
+            .call("POST", &format!("/identity-managers/{id}/sync"), &Value::Null)
+            .await?
+            .expect_status(200)?
+            .json()?;
         self.wait_for_report(id, |sync| sync["answered"] == run["run"]).await
     }
 
@@ -155,7 +170,8 @@ impl Fixture {
 
     /// Runs `woadctl` with the given space-separated arguments.
     pub(crate) fn woadctl(&self, input: &str) -> Result<String> {
-        let (program, socket) = (find_program("woadctl")?, self.cluster.nodes[self.node_index].data_dir().join("woad.sock"));
+        let (program, socket) =
+            (find_program("woadctl")?, self.cluster.nodes[self.node_index].data_dir().join("woad.sock"));
         let socket = socket.to_string_lossy();
         tools::run(
             &program.to_string_lossy(),

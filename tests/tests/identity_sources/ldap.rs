@@ -4,9 +4,9 @@ use std::time::Instant;
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::{PASSWORD, TestUser, Slapd, TokenSet, skip_test, tools};
+use woad_tests::{PASSWORD, Slapd, TestUser, TokenSet, skip_test, tools};
 
-use crate::fixture::{Fixture, decode_claims, token_groups, merge};
+use crate::fixture::{Fixture, decode_claims, merge, token_groups};
 
 const MUELLER_DN: &str = r"cn=Müller\, Jö (guest),dc=lab";
 
@@ -15,8 +15,10 @@ const MUELLER_DN: &str = r"cn=Müller\, Jö (guest),dc=lab";
 fn lab_ldif() -> String {
     let atlas = Slapd::group_entry("atlas", [Slapd::user_dn("alice"), "cn=production,dc=lab".to_owned()]);
     let production = Slapd::group_entry("production", [MUELLER_DN.to_owned(), "cn=atlas,dc=lab".to_owned()]);
-    let mueller = Slapd::user_entry_at(MUELLER_DN, "mueller").replace("cn: Test mueller", "cn:: TcO8bGxlciwgSsO2IChndWVzdCk=");
-    [Slapd::user_entry("alice"), mueller, atlas, production, Slapd::group_entry("cms", [Slapd::user_dn("alice")])].concat()
+    let mueller =
+        Slapd::user_entry_at(MUELLER_DN, "mueller").replace("cn: Test mueller", "cn:: TcO8bGxlciwgSsO2IChndWVzdCk=");
+    [Slapd::user_entry("alice"), mueller, atlas, production, Slapd::group_entry("cms", [Slapd::user_dn("alice")])]
+        .concat()
 }
 
 fn remove_member_ldif(group: &str, uid: &str) -> String {
@@ -28,7 +30,10 @@ async fn request_password_grant(fixture: &Fixture, name: &str, password: &str) -
     let body =
         json!({ "client": { "client_name": "tool", "grant_types": ["password"], "scope": "openid wlcg.groups" } });
     let client = fixture.realm.create_client_from(fixture.admin(), &body).await?;
-    fixture.endpoint().post_as_client("/token", &client, &[("grant_type", "password"), ("username", name), ("password", password)]).await
+    fixture
+        .endpoint()
+        .post_as_client("/token", &client, &[("grant_type", "password"), ("username", name), ("password", password)])
+        .await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -37,7 +42,9 @@ async fn directory_users_sign_in_with_their_groups_and_removals_apply_to_the_nex
         return skip_test("slapd or ldap-utils is not installed");
     }
     let (mut fixture, slapd) = Fixture::with_directory(3, &lab_ldif(), &json!({})).await?;
-    fixture.update_source("lab", &json!({ "servers": slapd.starttls_url(), "bind_password": Slapd::BIND_PASSWORD })).await?;
+    fixture
+        .update_source("lab", &json!({ "servers": slapd.starttls_url(), "bind_password": Slapd::BIND_PASSWORD }))
+        .await?;
     ensure!(token_groups(&fixture.sign_in("Mueller").await?)? == "/lab /lab/atlas /lab/production");
     ensure!(fixture.failed_login_status("mueller", "another password").await? == 403);
     let tokens = fixture.sign_in("alice@lab.example").await?;
@@ -56,7 +63,10 @@ async fn directory_users_sign_in_with_their_groups_and_removals_apply_to_the_nex
     slapd.modify(&remove_member_ldif("atlas", "alice"))?;
     let tokens = fixture.refresh(&tokens).await?;
     ensure!(token_groups(&tokens)?.is_empty());
-    ensure!(token_groups(&TokenSet::from_response(request_password_grant(&fixture, "mueller", PASSWORD).await?)?)?.contains("/lab/atlas"));
+    ensure!(
+        token_groups(&TokenSet::from_response(request_password_grant(&fixture, "mueller", PASSWORD).await?)?)?
+            .contains("/lab/atlas")
+    );
 
     slapd.modify(&format!("dn: {}\nchangetype: delete\n", Slapd::user_dn("alice")))?;
     ensure!(fixture.portal.refresh(fixture.endpoint(), &tokens.refresh).await?.error() == "invalid_grant");
@@ -104,7 +114,10 @@ async fn sync_does_not_resume_a_user_suspended_by_an_administrator() -> Result<(
         fixture.update_source("lab", &json!({ "filter": "(&(objectClass=inetOrgPerson)(!(sn=gone)))" })).await?;
         slapd.modify(&format!("dn: {}\nchangetype: modify\nreplace: sn\n{ldif}\n", Slapd::user_dn("alice")))?;
         ensure!(fixture.sync("lab").await?["suspended"] == suspended);
-        ensure!(fixture.failed_login_status("alice", PASSWORD).await? == 403 && fixture.get_user("alice").await?["status"] == "suspended");
+        ensure!(
+            fixture.failed_login_status("alice", PASSWORD).await? == 403
+                && fixture.get_user("alice").await?["status"] == "suspended"
+        );
     }
     fixture.woadctl("user resume alice")?;
     fixture.sign_in("alice").await?;

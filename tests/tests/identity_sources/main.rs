@@ -3,21 +3,21 @@
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
-mod ldap;
 mod endpoint;
+mod fixture;
+mod ldap;
+mod mock_entity;
+mod mock_ldap;
+mod mock_oidc_provider;
+mod mock_saml_idp;
+mod oidc_provider;
+mod oidc_provider_products;
+mod openid_federation;
+mod organisation;
+mod samba;
 mod saml_federation;
 mod saml_idp;
 mod saml_idp_products;
-mod mock_ldap;
-mod mock_entity;
-mod mock_saml_idp;
-mod mock_oidc_provider;
-mod openid_federation;
-mod organisation;
-mod oidc_provider;
-mod oidc_provider_products;
-mod samba;
 mod saml_idp_servers;
 mod scim;
 mod sync;
-mod fixture;

@@ -43,7 +43,8 @@ impl MockEntity {
 
     /// Signs a JWT as this entity. It is valid for ten minutes unless `claims` overrides that.
     pub(crate) fn sign(&self, typ: &str, claims: &Value) -> Result<String> {
-        let claims = merge(&json!({ "iss": self.id, "iat": unix_now(), "exp": unix_now() + 600, "jti": random_id()? }), claims);
+        let claims =
+            merge(&json!({ "iss": self.id, "iat": unix_now(), "exp": unix_now() + 600, "jti": random_id()? }), claims);
         let header = json!({ "alg": "ES256", "kid": self.name, "typ": typ });
         let input = [header, claims].map(|part| BASE64_URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
         Ok(format!("{input}.{}", BASE64_URL_SAFE_NO_PAD.encode(self.key.sign(&SystemRandom::new(), input.as_bytes())?)))
@@ -59,7 +60,8 @@ impl MockEntity {
     }
 
     pub(crate) fn publish(&self, superiors: &[&Self], extra: &Value) -> Result<()> {
-        self.server.put(&format!("/{}/.well-known/openid-federation", self.name), self.build_configuration(superiors, extra)?);
+        self.server
+            .put(&format!("/{}/.well-known/openid-federation", self.name), self.build_configuration(superiors, extra)?);
         Ok(())
     }
 

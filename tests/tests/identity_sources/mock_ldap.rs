@@ -27,7 +27,11 @@ fn encode_entry(dn: &str, attributes: &[(&str, Vec<String>)]) -> Vec<u8> {
         let values: Vec<u8> = values.iter().flat_map(|value| encode_ber(4, value.as_bytes())).collect();
         encode_ber(0x30, &[encode_ber(4, name.as_bytes()), encode_ber(0x31, &values)].concat())
     };
-    encode_ber(0x64, &[encode_ber(4, dn.as_bytes()), encode_ber(0x30, &attributes.iter().flat_map(attribute).collect::<Vec<_>>())].concat())
+    encode_ber(
+        0x64,
+        &[encode_ber(4, dn.as_bytes()), encode_ber(0x30, &attributes.iter().flat_map(attribute).collect::<Vec<_>>())]
+            .concat(),
+    )
 }
 
 /// Returns the entries for a search, selected by substrings of the request.
@@ -41,8 +45,9 @@ fn search_entries(request: &str, count: usize, range: usize) -> Vec<Vec<u8>> {
             [("cn", vec!["atlas".to_owned()]), ("member", Vec::new()), (&name, (from..to).map(dn).collect())];
         return vec![encode_entry("cn=atlas,dc=lab", &attributes)];
     }
-    let user =
-        |number| encode_entry(&dn(number), &[("uid", vec![format!("p{number}")]), ("entryUUID", vec![number.to_string()])]);
+    let user = |number| {
+        encode_entry(&dn(number), &[("uid", vec![format!("p{number}")]), ("entryUUID", vec![number.to_string()])])
+    };
     if request.contains("inetOrgPerson") { (0..count).map(user).collect() } else { Vec::new() }
 }
 
@@ -65,11 +70,16 @@ async fn serve(
         let responses = match operation[0] {
             0x60 => vec![encode_ber(0x61, &success)],
             0x63 if malformed.load(Ordering::Relaxed) => vec![encode_ber(0x65, &[4, 0])],
-            0x63 => [search_entries(&String::from_utf8_lossy(operation), size.0, size.1), vec![encode_ber(0x65, &success)]].concat(),
+            0x63 => {
+                [search_entries(&String::from_utf8_lossy(operation), size.0, size.1), vec![encode_ber(0x65, &success)]]
+                    .concat()
+            }
             _ => return Ok(()),
         };
         stream
-            .write_all(&responses.iter().flat_map(|response| encode_ber(0x30, &[id, response].concat())).collect::<Vec<_>>())
+            .write_all(
+                &responses.iter().flat_map(|response| encode_ber(0x30, &[id, response].concat())).collect::<Vec<_>>(),
+            )
             .await?;
         stream.flush().await?;
     }

@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use woad_tests::{Browser, BrowserPage};
 
-use crate::fixture::{SCOPE, Fixture, merge};
+use crate::fixture::{Fixture, SCOPE, merge};
 
 pub(crate) const SECRET: &str = "s3cret of the client";
 
@@ -64,8 +64,13 @@ impl MockState {
         self.requests.push(recorded.clone());
         let RecordedRequest { path, parameters, .. } = recorded;
         if let Some((challenge, tokens)) = parameters.get("code").and_then(|code| self.codes.remove(code)) {
-            let actual_challenge = parameters.get("code_verifier").map(|it| BASE64.encode(digest(&SHA256, it.as_bytes())));
-            return if actual_challenge == Some(challenge) { (200, tokens) } else { (400, json!({ "error": "invalid_grant" })) };
+            let actual_challenge =
+                parameters.get("code_verifier").map(|it| BASE64.encode(digest(&SHA256, it.as_bytes())));
+            return if actual_challenge == Some(challenge) {
+                (200, tokens)
+            } else {
+                (400, json!({ "error": "invalid_grant" }))
+            };
         }
         let keys = parameters.values().map(|value| format!("{path}?{value}")).chain([path.clone()]);
         keys.into_iter().find_map(|key| self.responses.get(&key).cloned()).unwrap_or((404, json!({})))
@@ -79,8 +84,11 @@ async fn serve(request: Request<Incoming>, state: Arc<Mutex<MockState>>) -> Resu
         Url::parse(&format!("http://x/?{}&{}", head.uri.query().unwrap_or_default(), String::from_utf8_lossy(&body)))?;
     let authorization =
         head.headers.get("authorization").and_then(|value| value.to_str().ok()).unwrap_or_default().to_owned();
-    let recorded =
-        RecordedRequest { path: head.uri.path().to_owned(), authorization, parameters: url.query_pairs().into_owned().collect() };
+    let recorded = RecordedRequest {
+        path: head.uri.path().to_owned(),
+        authorization,
+        parameters: url.query_pairs().into_owned().collect(),
+    };
     let mut state = state.lock().unwrap_or_else(PoisonError::into_inner);
     anyhow::ensure!(!state.is_down, "it is down");
     let (status, body) = state.respond(recorded);
@@ -161,7 +169,8 @@ impl MockProvider {
         let (state, tokens) = (redirect.parameter("state"), json!({ "id_token": id_token, "access_token": "opaque" }));
         let code = format!("code-{}", redirect.parameter("code_challenge"));
         self.state().codes.insert(code.clone(), (redirect.parameter("code_challenge"), tokens));
-        let callback = Url::parse(&redirect.parameter("redirect_uri")).with_context(|| format!("not sent here: {redirect:?}"))?;
+        let callback =
+            Url::parse(&redirect.parameter("redirect_uri")).with_context(|| format!("not sent here: {redirect:?}"))?;
         Ok(format!("{}?code={code}&state={state}", callback.path()))
     }
 

@@ -9,9 +9,9 @@ use base64::prelude::BASE64_STANDARD;
 use flate2::read::DeflateDecoder;
 use http::Method;
 use woad_tests::saml::{SamlKey, SamlResponseBuilder};
-use woad_tests::{Browser, HtmlForm, BrowserPage, TokenSet};
+use woad_tests::{Browser, BrowserPage, HtmlForm, TokenSet};
 
-use crate::fixture::{SCOPE, Fixture};
+use crate::fixture::{Fixture, SCOPE};
 
 pub(crate) const EPPN: &str = "urn:oid:1.3.6.1.4.1.5923.1.1.1.6";
 pub(crate) const SUBJECT_ID: &str = "urn:oasis:names:tc:SAML:attribute:subject-id";
@@ -32,7 +32,8 @@ pub(crate) fn text_between<'a>(text: &'a str, before: &str, after: &str) -> Resu
 /// Builds the IdP's response to the request with which the browser was redirected to it.
 pub(crate) fn response_for(idp: usize, page: &BrowserPage) -> Result<SamlResponseBuilder> {
     let request = decode_message(page, "SAMLRequest")?;
-    let (audience, acs_url) = (text_between(&request, "<saml:Issuer>", "<")?, text_between(&request, "ServiceURL=\"", "\"")?);
+    let (audience, acs_url) =
+        (text_between(&request, "<saml:Issuer>", "<")?, text_between(&request, "ServiceURL=\"", "\"")?);
     Ok(SamlResponseBuilder::new(idp, audience, acs_url, text_between(&request, " ID=\"", "\"")?))
 }
 
@@ -42,7 +43,11 @@ pub(crate) fn build_form(action: &str, field: &str, xml: &str) -> HtmlForm {
 
 /// Builds the form that posts a response with a signed assertion.
 pub(crate) fn build_signed_form(key: &SamlKey, content: &SamlResponseBuilder) -> Result<HtmlForm> {
-    Ok(build_form("/saml/SSO", "SAMLResponse", &content.render_response(&key.sign(&content.render_assertion(true))?, false)))
+    Ok(build_form(
+        "/saml/SSO",
+        "SAMLResponse",
+        &content.render_response(&key.sign(&content.render_assertion(true))?, false),
+    ))
 }
 
 /// Posts a form as if from another site: without cookies, which are sent only after the redirect.
@@ -70,12 +75,17 @@ pub(crate) async fn log_in_at_idp(
     attributes: &[(&str, &str)],
 ) -> Result<(Browser, BrowserPage)> {
     let (mut browser, content) = start_login(fixture, idp).await?;
-    let page = post_cross_site(fixture, &mut browser, &build_signed_form(key, &content.with_attributes(attributes))?).await?;
+    let page =
+        post_cross_site(fixture, &mut browser, &build_signed_form(key, &content.with_attributes(attributes))?).await?;
     Ok((browser, page))
 }
 
 /// Makes the round trip to the IdP and returns the portal's tokens.
-pub(crate) async fn sign_in(fixture: &Fixture, idp: (usize, &SamlKey), attributes: &[(&str, &str)]) -> Result<TokenSet> {
+pub(crate) async fn sign_in(
+    fixture: &Fixture,
+    idp: (usize, &SamlKey),
+    attributes: &[(&str, &str)],
+) -> Result<TokenSet> {
     let (mut browser, page) = log_in_at_idp(fixture, idp, attributes).await?;
     fixture.finish_sign_in(&mut browser, page).await
 }

@@ -4,10 +4,10 @@ use anyhow::{Result, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
-use woad_tests::{Browser, HtmlForm, PASSWORD, BrowserPage, TestUser, eventually};
+use woad_tests::{Browser, BrowserPage, HtmlForm, PASSWORD, TestUser, eventually};
 
-use crate::mock_oidc_provider::{MockProvider, SECRET, start_login, generate_key, sign_jwt};
-use crate::fixture::{PATIENCE, SCOPE, Fixture, decode_claims, token_groups, page_contains, merge};
+use crate::fixture::{Fixture, PATIENCE, SCOPE, decode_claims, merge, page_contains, token_groups};
+use crate::mock_oidc_provider::{MockProvider, SECRET, generate_key, sign_jwt, start_login};
 
 pub(crate) fn mira_claims() -> Value {
     json!({ "sub": "1001", "preferred_username": "mira", "email": "mira@op.example", "email_verified": true, "given_name": "Mira" })
@@ -30,12 +30,14 @@ async fn known_email_with_another_sub_is_linked_only_after_signing_in() -> Resul
     let (fixture, provider) = start_with_provider(&json!({})).await?;
     let first = decode_claims(&provider.sign_in(&fixture, "op", &mira_claims()).await?.access)?;
     ensure!(first["sub"] == fixture.get_user("mira").await?["id"]);
-    let (browser, page) =
-        provider.log_in(&fixture, "op", &merge(&mira_claims(), &json!({ "sub": "2002", "preferred_username": "new" }))).await?;
+    let (browser, page) = provider
+        .log_in(&fixture, "op", &merge(&mira_claims(), &json!({ "sub": "2002", "preferred_username": "new" })))
+        .await?;
     ensure!(!has_session(&browser) && page_contains(&page, "No account here is linked"), "{page:?}");
 
     let alice = TestUser::create(fixture.admin(), &fixture.realm, "alice").await?;
-    let upstream_claims = json!({ "sub": "3003", "email": "alice@example.org", "email_verified": true, "groups": ["cms"] });
+    let upstream_claims =
+        json!({ "sub": "3003", "email": "alice@example.org", "email_verified": true, "groups": ["cms"] });
     let (mut browser, _) = provider.log_in(&fixture, "op", &upstream_claims).await?;
     let page = browser.open("/account/logins/link").await?;
     ensure!(!has_session(&browser) && page.has_input("password"));
@@ -62,7 +64,9 @@ async fn unverified_email_cannot_take_over_an_account() -> Result<()> {
         json!({ "sub": "666", "preferred_username": "alice", "email": "alice@example.org", "email_verified": false });
     let tokens = provider.sign_in(&fixture, "op", &attacker).await?;
     let other = fixture.get_user("alice@op").await?;
-    ensure!(decode_claims(&tokens.access)?["sub"] == other["id"] && other["id"] != alice.id && other["emails"] == json!([]));
+    ensure!(
+        decode_claims(&tokens.access)?["sub"] == other["id"] && other["id"] != alice.id && other["emails"] == json!([])
+    );
     fixture.cluster.finish().await
 }
 
@@ -125,7 +129,8 @@ async fn form_post_response_is_accepted_only_in_the_requesting_browser() -> Resu
     let (mut own, mut other) = (fixture.browser(), fixture.browser());
     let redirect = start_login(&fixture, &mut own, "op").await?;
     start_login(&fixture, &mut other, "op").await?;
-    let callback = BrowserPage::ExternalRedirect(format!("https://x{}", provider.callback_url(&redirect, &mira_claims())?));
+    let callback =
+        BrowserPage::ExternalRedirect(format!("https://x{}", provider.callback_url(&redirect, &mira_claims())?));
     let fields = ["code", "state"].map(|name| (name.to_owned(), callback.parameter(name))).into();
     let form = HtmlForm { action: "/login/with/op/back".to_owned(), fields };
     for browser in [&mut other, &mut fixture.browser()] {
@@ -140,9 +145,11 @@ async fn form_post_response_is_accepted_only_in_the_requesting_browser() -> Resu
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn previously_linked_identities_sign_in_at_the_indigo_callback_url() -> Result<()> {
-    let (fixture, provider) = start_with_provider(&json!({ "callback": "indigo-without-iss", "newcomers": "refuse" })).await?;
+    let (fixture, provider) =
+        start_with_provider(&json!({ "callback": "indigo-without-iss", "newcomers": "refuse" })).await?;
     let alice = TestUser::create(fixture.admin(), &fixture.realm, "alice").await?;
-    fixture.woadctl(&format!("user link-identity add alice --kind oidc --issuer {} --subject 1001", provider.origin))?;
+    fixture
+        .woadctl(&format!("user link-identity add alice --kind oidc --issuer {} --subject 1001", provider.origin))?;
     ensure!(fixture.endpoint().get("/iam/config/oidc/providers").await?.json()?[0]["issuer"] == provider.origin);
     let mut browser = fixture.browser();
     let redirect = browser.open(&format!("/openid_connect_login?iss={}", provider.origin)).await?;
@@ -170,7 +177,9 @@ async fn nodes_start_while_a_provider_is_down_and_its_button_reports_the_outage(
     fixture.cluster.node_mut(0)?.start(None)?;
     fixture.cluster.node_mut(0)?.wait_until_ready().await?;
     fixture.sign_in("alice").await?;
-    let warns = async || page_contains(&fixture.browser().open("/login").await.ok()?, "Institute can't be reached").then_some(());
+    let warns = async || {
+        page_contains(&fixture.browser().open("/login").await.ok()?, "Institute can't be reached").then_some(())
+    };
     eventually("the button says it", PATIENCE, warns).await?;
     ensure!(start_login(&fixture, &mut fixture.browser(), "op").await?.has_input("password"));
     fixture.cluster.finish().await
@@ -228,7 +237,10 @@ async fn introspection_forwards_to_a_trusted_provider_only_its_own_tokens() -> R
     provider.set_response("/introspect", 200, json!({ "active": true, "sub": "1001", "iss": fixture.realm.issuer }));
     ensure!(introspect(&token).await?.active() == Some(false));
     fixture.update_source("op", &json!({ "introspection": "true" })).await?;
-    ensure!(introspect(&sign_jwt(&provider.key, &json!({ "iss": "https://other.example" }))?).await?.active() == Some(false));
+    ensure!(
+        introspect(&sign_jwt(&provider.key, &json!({ "iss": "https://other.example" }))?).await?.active()
+            == Some(false)
+    );
     ensure!(provider.requests_to("/introspect").is_empty());
     ensure!(introspect(&token).await?.json()? == json!({ "active": true, "sub": "1001", "iss": provider.origin }));
     ensure!(provider.requests_to("/introspect")[0].authorization.starts_with("Basic "));
@@ -248,8 +260,10 @@ async fn accounts_outlive_their_organisation() -> Result<()> {
     ensure!(page_contains(&page, "Acme"), "{page:?}");
     let mut ids = Vec::new();
     for name in ["mira", "ben", "zoe"] {
-        let upstream_claims =
-            merge(&mira_claims(), &json!({ "sub": name, "preferred_username": name, "email": format!("{name}@op.example") }));
+        let upstream_claims = merge(
+            &mira_claims(),
+            &json!({ "sub": name, "preferred_username": name, "email": format!("{name}@op.example") }),
+        );
         let tokens = provider.sign_in(&fixture, "op", &upstream_claims).await?;
         ensure!(token_groups(&tokens)? == "/acme");
         ids.push((name, decode_claims(&tokens.access)?["sub"].take()));

@@ -6,9 +6,9 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 
+use crate::fixture::{Fixture, decode_claims, merge, page_contains, token_groups};
 use crate::mock_oidc_provider::{MockProvider, SECRET};
 use crate::oidc_provider::{has_session, mira_claims, start_with_provider};
-use crate::fixture::{Fixture, decode_claims, token_groups, page_contains, merge};
 
 const OWN_TENANT: &str = "11111111-1111-1111-1111-111111111111";
 const PARTNER_TENANT: &str = "22222222-2222-2222-2222-222222222222";
@@ -24,8 +24,14 @@ async fn only_listed_microsoft_tenants_can_sign_in() -> Result<()> {
     let response = fixture
         .call("POST", "/identity-managers", &json!({ "id": "ms", "preset": "microsoft", "settings": settings }))
         .await?;
-    ensure!(response.status == 400 && response.body.contains("Tenants: is needed"), "{}", response.body);
-    fixture.create_source("ms", "microsoft", &merge(&settings, &json!({ "tenants": format!("{OWN_TENANT} {PARTNER_TENANT}") }))).await?;
+    ensure!(response.status == 400 && response.body.contains("Tenants: is required"), "{}", response.body);
+    fixture
+        .create_source(
+            "ms",
+            "microsoft",
+            &merge(&settings, &json!({ "tenants": format!("{OWN_TENANT} {PARTNER_TENANT}") })),
+        )
+        .await?;
     let claims_for = |tenant: &str| json!({ "iss": issuer(tenant), "sub": tenant, "oid": tenant, "preferred_username": &tenant[..4] });
     provider.sign_in(&fixture, "ms", &claims_for(PARTNER_TENANT)).await?;
     ensure!(provider.requests_to("/token")[0].parameters["client_secret"] == SECRET);
@@ -43,15 +49,19 @@ async fn missing_groups_claim_is_handled_as_configured_and_overage_is_reported()
     let all = "/op /op/atlas /op/cms /op/cms/production /op/lhcb";
     ensure!(token_groups(&provider.sign_in(&fixture, "op", &three).await?)? == all);
     ensure!(token_groups(&provider.sign_in(&fixture, "op", &mira_claims()).await?)? == all);
-    let (browser, page) =
-        provider.log_in(&fixture, "op", &merge(&mira_claims(), &json!({ "_claim_names": { "groups": "src1" } }))).await?;
+    let (browser, page) = provider
+        .log_in(&fixture, "op", &merge(&mira_claims(), &json!({ "_claim_names": { "groups": "src1" } })))
+        .await?;
     ensure!(!has_session(&browser) && page_contains(&page, "did not send your groups"), "{page:?}");
     fixture.update_source("op", &json!({ "groups_absent": "none" })).await?;
     ensure!(token_groups(&provider.sign_in(&fixture, "op", &mira_claims()).await?)?.is_empty());
 
     let events = fixture.admin().get_json("/v1/realms/main/audit").await?;
-    let missing =
-        events["events"].as_array().into_iter().flatten().filter(|event| event["event"]["what"] == "idm.groups_missing");
+    let missing = events["events"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter(|event| event["event"]["what"] == "idm.groups_missing");
     let results: Vec<&Value> = missing.map(|event| &event["event"]["changes"]["result"]).collect();
     ensure!(results == ["keep", "refused", "none"], "{results:?}");
     fixture.cluster.finish().await
@@ -67,8 +77,9 @@ async fn users_without_a_verified_email_must_register_and_string_true_means_veri
         json!({ "email": "ben@op.example", "email_verified": "false" }),
         json!({ "email": "ben@op.example", "email_verified": 1 }),
     ] {
-        let (mut browser, page) =
-            provider.log_in(&fixture, "op", &merge(&json!({ "sub": "7", "preferred_username": "ben" }), &extra)).await?;
+        let (mut browser, page) = provider
+            .log_in(&fixture, "op", &merge(&json!({ "sub": "7", "preferred_username": "ben" }), &extra))
+            .await?;
         ensure!(
             page.response()?.status == 200 && page_contains(&page, "href=\"/register\"") && !has_session(&browser),
             "{page:?}"
@@ -105,7 +116,11 @@ async fn apple_and_private_key_jwt_providers_receive_a_signed_client_credential(
     for (auth, parameter, issuer) in [("apple", "client_secret", "TEAM"), ("private-key", "client_assertion", "woad")] {
         fixture.update_source("apple", &json!({ "client_auth": auth })).await?;
         provider
-            .sign_in(&fixture, "apple", &json!({ "sub": "001.a", "email": "x@relay.example", "email_verified": "true" }))
+            .sign_in(
+                &fixture,
+                "apple",
+                &json!({ "sub": "001.a", "email": "x@relay.example", "email_verified": "true" }),
+            )
             .await?;
         let token = provider.requests_to("/token").pop().context("no request")?.parameters[parameter].clone();
         let (input, signature) = token.rsplit_once('.').context("no JWT")?;

@@ -9,10 +9,10 @@ use reqwest::Url;
 use serde_json::{Value, json};
 use tempfile::NamedTempFile;
 use woad_tests::saml::unix_now;
-use woad_tests::{HttpResponse, TestCa, Client, DocumentServer, PASSWORD, BrowserPage, TestUser, TokenSet, eventually};
+use woad_tests::{BrowserPage, Client, DocumentServer, HttpResponse, PASSWORD, TestCa, TestUser, TokenSet, eventually};
 
+use crate::fixture::{Fixture, PATIENCE, SCOPE, as_text, decode_claims, merge};
 use crate::mock_entity::MockEntity;
-use crate::fixture::{PATIENCE, SCOPE, Fixture, decode_claims, as_text, merge};
 
 const REDIRECT_URI: &str = "https://notebook.example/back";
 const SIRTFI: &str = "https://refeds.org/sirtfi";
@@ -42,8 +42,12 @@ impl FederationFixture {
         let server = Arc::new(DocumentServer::start(&ca).await?);
         let [strict, open, network, notebook] =
             ["strict", "open", "network", "notebook"].map(|name| MockEntity::new(&server, name));
-        let federation = Self { fixture, strict: strict?, open: open?, network: network?, notebook: notebook?, server, ca_file };
-        federation.fixture.update_realm_settings(&json!({ "federation_anchors": federation.strict.to_pinned_anchor() })).await?;
+        let federation =
+            Self { fixture, strict: strict?, open: open?, network: network?, notebook: notebook?, server, ca_file };
+        federation
+            .fixture
+            .update_realm_settings(&json!({ "federation_anchors": federation.strict.to_pinned_anchor() }))
+            .await?;
         TestUser::create(federation.fixture.admin(), &federation.fixture.realm, "alice").await?;
         federation.reset_statements().map(|()| federation)
     }
@@ -82,7 +86,12 @@ impl FederationFixture {
     /// Asserts that registration is rejected with the given message, then publishes every link again.
     async fn assert_rejected(&self, extra: &Value, message: &str) -> Result<()> {
         let response = self.register(&self.build_registration(extra)?).await?;
-        ensure!(response.status == 400 && response.body.contains(message), "not {message}: {} {}", response.status, response.body);
+        ensure!(
+            response.status == 400 && response.body.contains(message),
+            "not {message}: {} {}",
+            response.status,
+            response.body
+        );
         self.reset_statements()
     }
 
@@ -119,10 +128,11 @@ impl FederationFixture {
 async fn member_is_a_client_from_its_first_request_until_its_trust_chain_expires() -> Result<()> {
     let mut federation = FederationFixture::new(3, "").await?;
     let scopes = json!({ "subset_of": ["openid", "profile", "offline_access"] });
-    federation.strict
-        .publish_subordinate(&federation.network, &metadata_policy(&json!({ "scope": scopes, "contacts": { "add": ["anchor@example.org"] } })))?;
-    let named =
-        json!({ "metadata": { "openid_relying_party": { "client_name": "Notebook of the lab" } }, "exp": unix_now() + 12 });
+    federation.strict.publish_subordinate(
+        &federation.network,
+        &metadata_policy(&json!({ "scope": scopes, "contacts": { "add": ["anchor@example.org"] } })),
+    )?;
+    let named = json!({ "metadata": { "openid_relying_party": { "client_name": "Notebook of the lab" } }, "exp": unix_now() + 12 });
     let below = metadata_policy(&json!({ "scope": { "subset_of": ["openid", "email", "offline_access"] } }));
     federation.network.publish_subordinate(&federation.notebook, &merge(&named, &below))?;
     federation.notebook.publish(&[&federation.network], &federation.build_metadata(&NULL))?;
@@ -135,13 +145,20 @@ async fn member_is_a_client_from_its_first_request_until_its_trust_chain_expires
         client["contacts"] == json!(["own@example.org", "anchor@example.org"])
             && client["trust_anchor"] == federation.strict.id
     );
-    let unsigned = federation.fixture.browser().open(&federation.authorize_url(&[("redirect_uri", REDIRECT_URI)])?).await?;
+    let unsigned =
+        federation.fixture.browser().open(&federation.authorize_url(&[("redirect_uri", REDIRECT_URI)])?).await?;
     ensure!(unsigned.parameter("error") == "invalid_request", "{unsigned:?}");
 
     // The intermediate drops the client.
     federation.network.publish_subordinate(&federation.notebook, &json!({ "exp": unix_now() - 1 }))?;
     let has_expired = async || {
-        federation.fixture.browser().open(&federation.signed_authorize_url().ok()?).await.ok().filter(|page| !page.has_input("password"))
+        federation
+            .fixture
+            .browser()
+            .open(&federation.signed_authorize_url().ok()?)
+            .await
+            .ok()
+            .filter(|page| !page.has_input("password"))
     };
     let (expired, _) = eventually("the chain ends", PATIENCE, has_expired).await?;
     ensure!(expired.response()?.status == 400 || expired.response()?.status == 403, "{expired:?}");
@@ -155,8 +172,9 @@ async fn member_is_a_client_from_its_first_request_until_its_trust_chain_expires
     let page = browser.log_in(page, "alice", PASSWORD).await?;
     let code = browser.approve_consent(page).await?.parameter("code");
     federation.fixture.node_index = 0;
-    let redeemed =
-        federation.post("/token", &[("grant_type", "authorization_code"), ("code", &code), ("redirect_uri", REDIRECT_URI)]).await?;
+    let redeemed = federation
+        .post("/token", &[("grant_type", "authorization_code"), ("code", &code), ("redirect_uri", REDIRECT_URI)])
+        .await?;
     ensure!(decode_claims(&TokenSet::from_response(redeemed)?.access)?["client_id"] == federation.notebook.id);
     federation.fixture.cluster.finish().await
 }
@@ -169,7 +187,10 @@ async fn one_anchor_may_allow_what_another_forbids_and_registration_requests_are
     federation.strict.publish_subordinate(&federation.network, &forbid)?;
     federation.assert_rejected(&with_secret, "token_endpoint_auth_method: it is not in one_of").await?;
     federation.strict.publish_subordinate(&federation.network, &forbid)?;
-    federation.network.publish_subordinate(&federation.notebook, &metadata_policy(&json!({ "token_endpoint_auth_method": { "value": "none" } })))?;
+    federation.network.publish_subordinate(
+        &federation.notebook,
+        &metadata_policy(&json!({ "token_endpoint_auth_method": { "value": "none" } })),
+    )?;
     federation.assert_rejected(&NULL, "can't be used: token_endpoint_auth_method: value is not in one_of").await?;
 
     federation.strict.publish_subordinate(&federation.network, &forbid)?;
@@ -179,14 +200,20 @@ async fn one_anchor_may_allow_what_another_forbids_and_registration_requests_are
         let request = federation.build_registration(&with_secret)?;
         let response = decode_claims(&federation.register(&request).await?.expect_status(200)?.body)?;
         ensure!(
-            response["trust_anchor"] == federation.open.id && response["authority_hints"] == json!([federation.network.id]),
+            response["trust_anchor"] == federation.open.id
+                && response["authority_hints"] == json!([federation.network.id]),
             "{response}"
         );
-        ensure!(response["aud"] == federation.notebook.id && response["exp"].as_u64().is_some_and(|expiry| expiry <= unix_now() + 600));
+        ensure!(
+            response["aud"] == federation.notebook.id
+                && response["exp"].as_u64().is_some_and(|expiry| expiry <= unix_now() + 600)
+        );
         let registered = &response["metadata"]["openid_relying_party"];
-        clients
-            .push(Client { id: as_text(&registered["client_id"]).to_owned(), secret: as_text(&registered["client_secret"]).to_owned() });
-        ensure!(federation.register(&request).await?.expect_status(400)?.body.contains("sent before"));
+        clients.push(Client {
+            id: as_text(&registered["client_id"]).to_owned(),
+            secret: as_text(&registered["client_secret"]).to_owned(),
+        });
+        ensure!(federation.register(&request).await?.expect_status(400)?.body.contains("already sent"));
     }
     for (client, status) in clients.iter().zip([401, 201]) {
         let form = [
@@ -203,28 +230,36 @@ async fn one_anchor_may_allow_what_another_forbids_and_registration_requests_are
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn trust_chain_with_a_forged_expired_or_forbidden_link_registers_no_client() -> Result<()> {
     let federation = FederationFixture::new(1, "").await?;
-    let forged = "signed by a key that is vouched for";
+    let forged = "signed by a trusted key";
     federation.assert_rejected(&json!({ "aud": "https://other.example" }), "as its aud").await?;
     federation.assert_rejected(&json!({ "crit": ["novelty"] }), "critical").await?;
     federation.assert_rejected(&json!({ "authority_hints": [federation.notebook.id] }), "404").await?;
-    for (name, superiors) in [("notebook", None), ("network", Some(&[&federation.strict][..])), ("strict", Some(&[][..]))] {
+    for (name, superiors) in
+        [("notebook", None), ("network", Some(&[&federation.strict][..])), ("strict", Some(&[][..]))]
+    {
         // An attacker has taken over the entity's server but does not have its key.
         let impostor = MockEntity::new(&federation.server, name)?;
         if let Some(superiors) = superiors {
             impostor.publish(superiors, &NULL)?;
-            impostor.publish_subordinate(if name == "network" { &federation.notebook } else { &federation.network }, &NULL)?;
+            impostor.publish_subordinate(
+                if name == "network" { &federation.notebook } else { &federation.network },
+                &NULL,
+            )?;
         } else {
             federation.network.publish_subordinate(&impostor, &NULL)?;
         }
         federation.assert_rejected(&NULL, forged).await?;
     }
     for (statement, message) in [
-        (json!({ "exp": unix_now() - 1 }), "has ended"),
-        (json!({ "sub": federation.open.id }), "not of"),
+        (json!({ "exp": unix_now() - 1 }), "has expired"),
+        (json!({ "sub": federation.open.id }), "not about"),
         (json!({ "constraints": { "max_path_length": 0 } }), "fewer intermediates"),
         (json!({ "constraints": { "naming_constraints": { "permitted": [".example.org"] } } }), "the name of"),
         (json!({ "constraints": { "naming_constraints": { "excluded": ["127.0.0.1"] } } }), "the name of"),
-        (json!({ "constraints": { "allowed_entity_types": ["openid_provider"] } }), "is no openid_relying_party"),
+        (
+            json!({ "constraints": { "allowed_entity_types": ["openid_provider"] } }),
+            "has no entity type openid_relying_party",
+        ),
         (json!({ "metadata_policy_crit": ["regexp"] }), "critical operator"),
     ] {
         federation.strict.publish_subordinate(&federation.network, &statement)?;
@@ -250,10 +285,13 @@ async fn trust_mark_is_valid_only_from_an_issuer_listed_by_the_anchor_and_allowe
         anyhow::Ok(json!({ "trust_marks": [{ "trust_mark_type": SIRTFI, "trust_mark": mark }] }))
     };
     let issuers = json!({ "trust_mark_issuers": { SIRTFI: [federation.network.id] } });
-    let owned =
-        merge(&issuers, &json!({ "trust_mark_owners": { SIRTFI: { "sub": federation.open.id, "jwks": federation.open.jwks() } } }));
-    let delegated =
-        |by: &MockEntity| anyhow::Ok(json!({ "delegation": by.sign("trust-mark-delegation+jwt", &about(&federation.network))? }));
+    let owned = merge(
+        &issuers,
+        &json!({ "trust_mark_owners": { SIRTFI: { "sub": federation.open.id, "jwks": federation.open.jwks() } } }),
+    );
+    let delegated = |by: &MockEntity| {
+        anyhow::Ok(json!({ "delegation": by.sign("trust-mark-delegation+jwt", &about(&federation.network))? }))
+    };
     for (anchor, sent) in [
         (&issuers, NULL),
         (&NULL, marked(&federation.network, &NULL)?),
@@ -274,7 +312,12 @@ async fn trust_mark_is_valid_only_from_an_issuer_listed_by_the_anchor_and_allowe
         (&owned, marked(&federation.network, &merge(&soon, &delegated(&federation.open)?))?),
     ] {
         federation.strict.publish(&[], anchor)?;
-        ensure!(decode_claims(&federation.register(&federation.build_registration(&sent)?).await?.expect_status(200)?.body)?["exp"] == soon["exp"]);
+        ensure!(
+            decode_claims(
+                &federation.register(&federation.build_registration(&sent)?).await?.expect_status(200)?.body
+            )?["exp"]
+                == soon["exp"]
+        );
     }
     federation.fixture.cluster.finish().await
 }
@@ -292,7 +335,8 @@ async fn users_sign_in_at_a_provider_without_prior_registration() -> Result<()> 
         side.update_realm_settings(&json!({ "federation_authorities": federation.network.id })).await?;
         let result = fixture.create_source("lab", "openid-federation", &settings).await;
         ensure!(result.is_err(), "the provider has no chain yet");
-        let base = decode_claims(&side.endpoint().get("/.well-known/openid-federation").await?.expect_status(200)?.body)?;
+        let base =
+            decode_claims(&side.endpoint().get("/.well-known/openid-federation").await?.expect_status(200)?.body)?;
         federation.network.publish_statement(&side.realm.issuer, &base["jwks"], &NULL)?;
     }
     fixture.create_source("lab", "openid-federation", &settings).await?;
@@ -301,11 +345,14 @@ async fn users_sign_in_at_a_provider_without_prior_registration() -> Result<()> 
     let login = rp_browser.open(&fixture.portal.authorization_url(SCOPE, &[])).await?;
     let BrowserPage::Rendered { path, .. } = login else { anyhow::bail!("no sign-in page") };
     let redirect = rp_browser.open(&path.replace("/login?", "/login/with/lab?")).await?;
-    let page = op_browser.open(redirect.redirect_url()?.strip_prefix(provider_issuer.trim_end_matches('/')).context("another provider")?).await?;
+    let page = op_browser
+        .open(redirect.redirect_url()?.strip_prefix(provider_issuer.trim_end_matches('/')).context("another provider")?)
+        .await?;
     let page = op_browser.log_in(page, "alice", PASSWORD).await?;
     let callback = op_browser.approve_consent(page).await?;
-    let page =
-        rp_browser.open(callback.redirect_url()?.strip_prefix(fixture.realm.issuer.trim_end_matches('/')).context("not back")?).await?;
+    let page = rp_browser
+        .open(callback.redirect_url()?.strip_prefix(fixture.realm.issuer.trim_end_matches('/')).context("not back")?)
+        .await?;
     let tokens = fixture.finish_sign_in(&mut rp_browser, page).await?;
     ensure!(decode_claims(&tokens.access)?["sub"] == fixture.get_user("alice").await?["id"]);
     federation.fixture.cluster.finish().await?;

@@ -10,12 +10,12 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::{
-    TestApplication, Cluster, ExternalProgram, ClientType, PASSWORD, TestUser, Realm, Slapd, TokenSet, create_artifacts_dir, find_node_modules,
-    skip_test, quick_or_full,
+    ClientType, Cluster, ExternalProgram, PASSWORD, Realm, Slapd, TestApplication, TestUser, TokenSet,
+    create_artifacts_dir, find_node_modules, quick_or_full, skip_test,
 };
 
+use crate::fixture::{Fixture, SCOPE, as_text, merge, token_groups};
 use crate::samba::{self, Samba, USERS_DN};
-use crate::fixture::{SCOPE, Fixture, token_groups, as_text, merge};
 
 const CHROMIUM: &str = "/usr/bin/chromium";
 const PATIENCE: Duration = Duration::from_secs(140);
@@ -26,7 +26,9 @@ async fn whole_domain_is_read_in_pages_with_primary_groups_and_without_referrals
 ) -> Result<()> {
     let count = quick_or_full(12, 2500);
     let plain = |number| {
-        format!("dn: CN=p{number},{USERS_DN}\nobjectClass: user\nsAMAccountName: p{number}\nuserAccountControl: 544\n\n")
+        format!(
+            "dn: CN=p{number},{USERS_DN}\nobjectClass: user\nsAMAccountName: p{number}\nuserAccountControl: 544\n\n"
+        )
     };
     samba.modify(&(0..count).map(plain).collect::<String>())?;
     samba.modify(
@@ -40,8 +42,7 @@ async fn whole_domain_is_read_in_pages_with_primary_groups_and_without_referrals
         ]
         .concat(),
     )?;
-    let settings =
-        json!({ "page_size": quick_or_full("5", "500"), "groups_include": "atlas|cms", "max_age": "0", "sync_every": "0" });
+    let settings = json!({ "page_size": quick_or_full("5", "500"), "groups_include": "atlas|cms", "max_age": "0", "sync_every": "0" });
     fixture.create_source("ad", "active-directory", &merge(&samba.settings()?, &settings)).await?;
     let report = fixture.sync("ad").await?;
     ensure!(report["created"] == count + 2 && report["fault"] == "", "{report}");
@@ -57,7 +58,10 @@ async fn user_disabled_in_active_directory_is_suspended_regardless_of_other_flag
     let mut browser = fixture.browser();
     let page = fixture.log_in(&mut browser, "leaver@ad.example.org", samba::PASSWORD).await?;
     let tokens = fixture.finish_sign_in(&mut browser, page).await?;
-    ensure!(token_groups(&tokens)? == "/ad /ad/atlas" && fixture.failed_login_status("leaver", "another password").await? == 403);
+    ensure!(
+        token_groups(&tokens)? == "/ad /ad/atlas"
+            && fixture.failed_login_status("leaver", "another password").await? == 403
+    );
     samba.modify(&format!(
         "dn: CN=leaver,{USERS_DN}\nchangetype: modify\nreplace: pwdLastSet\npwdLastSet: 0\n-\nreplace: userAccountControl\n\
          userAccountControl: 546\n\ndn: CN=p0,{USERS_DN}\nchangetype: modify\nreplace: accountExpires\naccountExpires: 132000000000000000\n"
@@ -77,7 +81,12 @@ async fn start_upstream_woad(fixture: &Fixture) -> Result<(Cluster, String, Stri
     let member = "/v1/realms/institute/groups/name:lhcb/members/name:mira";
     ensure!(node.admin.send("PUT", member, "application/json", "{}".into()).await?.status < 300);
     let redirect_uri = format!("{}/login/with/institute/back", fixture.realm.issuer);
-    let client = realm.create_client_from(&node.admin, &TestApplication::registration_body("woad", ClientType::Confidential, &redirect_uri)).await?;
+    let client = realm
+        .create_client_from(
+            &node.admin,
+            &TestApplication::registration_body("woad", ClientType::Confidential, &redirect_uri),
+        )
+        .await?;
     Ok((cluster, realm.issuer, client.secret))
 }
 
@@ -104,28 +113,42 @@ async fn users_of_slapd_active_directory_and_another_woad_sign_in_with_chromium(
     fixture.woadctl("user grant root administrator")?;
     // The browser ends up at one of Woad's own pages, with the authorization code in the URL.
     let redirect_uri = format!("{}/readyz", fixture.realm.issuer);
-    let client =
-        fixture.realm.create_client_from(fixture.admin(), &TestApplication::registration_body("notebook", ClientType::Confidential, &redirect_uri)).await?;
+    let client = fixture
+        .realm
+        .create_client_from(
+            fixture.admin(),
+            &TestApplication::registration_body("notebook", ClientType::Confidential, &redirect_uri),
+        )
+        .await?;
     let notebook = TestApplication::from_client(client, &redirect_uri, ClientType::Confidential);
     let input = json!({
         "chromium": CHROMIUM, "artifacts": create_artifacts_dir("identity-managers")?, "issuer": fixture.realm.issuer, "password": PASSWORD,
         "authorize": notebook.authorization_url(SCOPE, &[]), "directory": slapd.source_settings(), "domain_password": samba::PASSWORD,
         "provider": { "issuer": issuer, "client_secret": secret, "certificate": other.ca.pem() },
     });
-    let output = ExternalProgram::node(&modules, "identity_managers.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
+    let output = ExternalProgram::node(&modules, "identity_managers.mjs")
+        .run_interactive(&input, &fixture.gate, PATIENCE)
+        .await?;
     let redeem = async |name: &str| {
-        TokenSet::from_response(notebook.redeem_code(fixture.endpoint(), as_text(output["codes"].get(name).context("no code")?)).await?)
+        TokenSet::from_response(
+            notebook.redeem_code(fixture.endpoint(), as_text(output["codes"].get(name).context("no code")?)).await?,
+        )
     };
     let (alice, jo, mira) = (redeem("alice").await?, redeem("jo").await?, redeem("mira").await?);
     let all = [token_groups(&alice)?, token_groups(&jo)?, token_groups(&mira)?];
     ensure!(all == ["/lab /lab/atlas /lab/cms", "/ad /ad/atlas /ad/cms", "/institute /institute/lhcb"], "{all:?}");
 
     fixture.woadctl("idm update lab --max-age 0")?;
-    slapd
-        .modify(&format!("dn: cn=cms,dc=lab\nchangetype: modify\ndelete: member\nmember: {}\n", Slapd::user_dn("alice")))?;
+    slapd.modify(&format!(
+        "dn: cn=cms,dc=lab\nchangetype: modify\ndelete: member\nmember: {}\n",
+        Slapd::user_dn("alice")
+    ))?;
     samba.modify(&format!("dn: CN=cms,{USERS_DN}\nchangetype: modify\ndelete: member\n"))?;
     for (tokens, remaining) in [(alice, "/lab /lab/atlas"), (jo, "/ad /ad/atlas")] {
-        ensure!(token_groups(&TokenSet::from_response(notebook.refresh(fixture.endpoint(), &tokens.refresh).await?)?)? == remaining);
+        ensure!(
+            token_groups(&TokenSet::from_response(notebook.refresh(fixture.endpoint(), &tokens.refresh).await?)?)?
+                == remaining
+        );
     }
     other.stop().await?;
     fixture.cluster.finish().await

@@ -5,10 +5,12 @@ use std::ops::Range;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::saml::{self, SamlKey, SamlResponseBuilder, entity_descriptor, entity_id};
-use woad_tests::{DocumentServer, BrowserPage, eventually, skip_test, quick_or_full, unescape_html};
+use woad_tests::{BrowserPage, DocumentServer, eventually, quick_or_full, skip_test, unescape_html};
 
-use crate::mock_saml_idp::{EPPN, response_for, text_between, start_login, post_cross_site, sign_in, build_signed_form};
-use crate::fixture::{PATIENCE, Fixture, decode_claims, page_contains, as_text, merge};
+use crate::fixture::{Fixture, PATIENCE, as_text, decode_claims, merge, page_contains};
+use crate::mock_saml_idp::{
+    EPPN, build_signed_form, post_cross_site, response_for, sign_in, start_login, text_between,
+};
 
 const SIRTFI: &str = "https://refeds.org/sirtfi";
 const DAY: i64 = 86_400;
@@ -39,7 +41,11 @@ impl FederationFixture {
             2 => &[SIRTFI],
             _ => &[],
         };
-        saml::federation_metadata(signer, numbers.map(|number| entity_descriptor(number, &[&self.key], categories(number))), expires_in)
+        saml::federation_metadata(
+            signer,
+            numbers.map(|number| entity_descriptor(number, &[&self.key], categories(number))),
+            expires_in,
+        )
     }
 
     fn build_settings(&self, extra: &Value) -> Value {
@@ -92,15 +98,18 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
     let (federation, half) = (FederationFixture::new(1).await?, quick_or_full(250, 5000));
     let (fixture, node, national) = (&federation.fixture, federation.fixture.cluster.node(0)?, SamlKey::new()?);
     let first = federation.build_metadata(&federation.signer, 0..half, DAY)?;
-    let urls =
-        [federation.server.put("/all", first.clone()), federation.server.put("/own", federation.build_metadata(&national, half..2 * half, DAY)?)];
+    let urls = [
+        federation.server.put("/all", first.clone()),
+        federation.server.put("/own", federation.build_metadata(&national, half..2 * half, DAY)?),
+    ];
     let certificates = format!("{}{}", federation.signer.certificate, national.certificate);
     let sources = |numbers: [u8; 2]| json!({ "metadata_urls": format!("{} {}\n{} {}", urls[0], numbers[0], urls[1], numbers[1]), "metadata_certificates": certificates });
-    let bad_request = json!({ "id": "fed", "preset": "edugain", "settings": federation.build_settings(&sources([1, 1])) });
+    let bad_request =
+        json!({ "id": "fed", "preset": "edugain", "settings": federation.build_settings(&sources([1, 1])) });
     let response = fixture.call("POST", "/identity-managers", &bad_request).await?;
     ensure!(
         response.status == 409
-            && response.body.contains("/own: the metadata are refused: it is not signed by a known key"),
+            && response.body.contains("/own: the metadata was rejected: it is not signed by a known key"),
         "{}",
         response.body
     );
@@ -116,7 +125,8 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
 
     // Scheduled loads, which find nothing new.
     fixture.update_source("fed", &json!({ "sync_every": "1s" })).await?;
-    let loads = async || federation.sum_metric(0, &["woad_identity_manager_requests_total", "\"metadata\"", "done"]).await;
+    let loads =
+        async || federation.sum_metric(0, &["woad_identity_manager_requests_total", "\"metadata\"", "done"]).await;
     let after = async |count: u64| {
         eventually("it is loaded", PATIENCE, async || (loads().await.ok()? >= count).then_some(())).await
     };
@@ -135,12 +145,15 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
     fixture.update_source("fed", &json!({ "sync_every": "0" })).await?;
 
     for (document, needle) in [
-        (first.replacen("u7.example<", "u8.example<", 1), "changed after it was signed"),
+        (first.replacen("u7.example<", "u8.example<", 1), "modified after it was signed"),
         ("<!DOCTYPE html>".to_owned(), "HTML page"),
     ] {
         federation.server.put("/all", document);
         let report = fixture.sync("fed").await?;
-        ensure!(as_text(&report["fault"]).contains(needle) && report["changed"] == 0 && report["removed"] == 0, "{report}");
+        ensure!(
+            as_text(&report["fault"]).contains(needle) && report["changed"] == 0 && report["removed"] == 0,
+            "{report}"
+        );
         ensure!(federation.can_select(7).await? && federation.can_select(2 * half - 1).await?);
     }
     ensure!(fixture.woadctl("idm list")?.contains("its metadata could not be loaded"));
@@ -149,7 +162,11 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
     })
     .await?;
 
-    let entities = [entity_descriptor(0, &[&federation.key], &[]), entity_descriptor(7, &[&national], &[]), entity_descriptor(8, &[], &[])];
+    let entities = [
+        entity_descriptor(0, &[&federation.key], &[]),
+        entity_descriptor(7, &[&national], &[]),
+        entity_descriptor(8, &[], &[]),
+    ];
     federation.server.put("/all", saml::federation_metadata(&federation.signer, entities, DAY)?);
     let report = fixture.sync("fed").await?;
     ensure!(report["changed"] == 1 && report["removed"] == half - 2 && report["left_out"] == 1, "{report}");
@@ -180,12 +197,18 @@ async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_an
     ensure!(page_contains(&page, "Institutes found: 1") && !page.response()?.body.contains("data:image"), "{page:?}");
     let page = browser.open(&find_link(&page, "University of Jörberg 0")?).await?;
     let mira = [(EPPN, "mira@u9.example")];
-    let page = post_cross_site(fixture, &mut browser, &build_signed_form(&federation.key, &response_for(9, &page)?.with_attributes(&mira))?).await?;
+    let page = post_cross_site(
+        fixture,
+        &mut browser,
+        &build_signed_form(&federation.key, &response_for(9, &page)?.with_attributes(&mira))?,
+    )
+    .await?;
     let own = decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.access)?["sub"].clone();
     browser.set_cookie("__Host-woad-language", "de");
     let page = browser.open("/saml/discovery").await?;
     ensure!(
-        text_between(&page.response()?.body, "id=\"last\"", "</a>")?.contains("Universität Jörberg 0 &#38; &#60;Land&#62;"),
+        text_between(&page.response()?.body, "id=\"last\"", "</a>")?
+            .contains("Universität Jörberg 0 &#38; &#60;Land&#62;"),
         "{page:?}"
     );
 
@@ -193,11 +216,13 @@ async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_an
     let other = decode_claims(&sign_in(fixture, (3, &federation.key), &mira).await?.access)?["sub"].clone();
     ensure!(other != own && fixture.get_user("mira@u9.example").await?["id"] == own);
     let (mut browser, content) = start_login(fixture, 3).await?;
-    let from_another = build_signed_form(&federation.key, &SamlResponseBuilder { issuer: entity_id(9), ..content.with_attributes(&mira) })?;
+    let from_another = build_signed_form(
+        &federation.key,
+        &SamlResponseBuilder { issuer: entity_id(9), ..content.with_attributes(&mira) },
+    )?;
     ensure!(post_cross_site(fixture, &mut browser, &from_another).await?.response()?.status == 403);
 
-    let listed =
-        async |query: &str| fixture.browser().open(&format!("/saml/idps?q={query}")).await?.response()?.json();
+    let listed = async |query: &str| fixture.browser().open(&format!("/saml/idps?q={query}")).await?.response()?.json();
     ensure!(
         listed("casberg").await?[0]["entityId"] == entity_id(2)
             && listed("borberg").await? == json!([])
@@ -205,7 +230,9 @@ async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_an
     );
     fixture.update_source("fed", &json!({ "categories": "sirtfi" })).await?;
     ensure!(
-        listed("").await?.as_array().map(Vec::len) == Some(1) && !federation.can_select(9).await? && federation.can_select(2).await?
+        listed("").await?.as_array().map(Vec::len) == Some(1)
+            && !federation.can_select(9).await?
+            && federation.can_select(2).await?
     );
     federation.fixture.cluster.finish().await
 }
@@ -218,14 +245,21 @@ async fn idps_load_by_mdq_survive_a_leader_restart_and_expire_with_their_metadat
     let mut federation = FederationFixture::new(3).await?;
     let publish = |federation: &FederationFixture, number: usize, expires_in| {
         let head = format!("entityID=\"{}\"", entity_id(number));
-        let signed = format!("{head} ID=\"one\" validUntil=\"{}\">{}", saml::format_instant(expires_in), saml::signature_template("one"));
-        let document = federation.signer.sign(&entity_descriptor(number, &[&federation.key], &[]).replace(&format!("{head}>"), &signed))?;
+        let signed = format!(
+            "{head} ID=\"one\" validUntil=\"{}\">{}",
+            saml::format_instant(expires_in),
+            saml::signature_template("one")
+        );
+        let document = federation
+            .signer
+            .sign(&entity_descriptor(number, &[&federation.key], &[]).replace(&format!("{head}>"), &signed))?;
         anyhow::Ok(federation.server.put(&format!("/mdq/entities/https%3A%2F%2Fidp.u{number}.example%2Fidp"), document))
     };
     publish(&federation, 4, DAY)?;
     let base = text_between(&publish(&federation, 5, DAY)?, "", "/entities")?.to_owned();
-    let report =
-        federation.create_source(&json!({ "mdq_url": base, "institutes": format!("{}\n{}", entity_id(4), entity_id(5)) })).await?;
+    let report = federation
+        .create_source(&json!({ "mdq_url": base, "institutes": format!("{}\n{}", entity_id(4), entity_id(5)) }))
+        .await?;
     ensure!(report["created"] == 2, "{report}");
 
     let leader = federation.fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
@@ -241,7 +275,9 @@ async fn idps_load_by_mdq_survive_a_leader_restart_and_expire_with_their_metadat
     eventually("metadata that end soon are loaded", PATIENCE, expires_soon).await?;
     federation.wait_until_selectable(5, false).await?;
     federation.wait_until_selectable(4, true).await?;
-    let warns = async || federation.fixture.woadctl("idm list").ok()?.contains("its metadata could not be loaded").then_some(());
+    let warns = async || {
+        federation.fixture.woadctl("idm list").ok()?.contains("its metadata could not be loaded").then_some(())
+    };
     eventually("the list reports the expired metadata", PATIENCE, warns).await?;
     federation.fixture.cluster.finish().await
 }

@@ -3,12 +3,13 @@
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::saml::{self, SamlKey, SamlResponseBuilder, encrypt_element, entity_descriptor, entity_id};
-use woad_tests::{Browser, PASSWORD, BrowserPage, TestUser, TokenSet, eventually, skip_test, unescape_html};
+use woad_tests::{Browser, BrowserPage, PASSWORD, TestUser, TokenSet, eventually, skip_test, unescape_html};
 
+use crate::fixture::{Fixture, PATIENCE, SCOPE, decode_claims, merge, page_contains, token_groups};
 use crate::mock_saml_idp::{
-    EPPN, SUBJECT_ID, response_for, text_between, start_login, build_form, decode_message, post_cross_site, sign_in, build_signed_form, log_in_at_idp,
+    EPPN, SUBJECT_ID, build_form, build_signed_form, decode_message, log_in_at_idp, post_cross_site, response_for,
+    sign_in, start_login, text_between,
 };
-use crate::fixture::{PATIENCE, SCOPE, Fixture, decode_claims, token_groups, page_contains, merge};
 
 const MIRA: (&str, &str) = (EPPN, "mira@u0.example");
 
@@ -25,7 +26,10 @@ fn sub_claim(tokens: &TokenSet) -> Result<Value> {
 }
 
 fn assert_rejected(page: &BrowserPage, status: u16, message_text: &str) -> Result<()> {
-    ensure!(page.response()?.status == status && page_contains(page, message_text), "not {status} with {message_text}: {page:?}");
+    ensure!(
+        page.response()?.status == status && page_contains(page, message_text),
+        "not {status} with {message_text}: {page:?}"
+    );
     Ok(())
 }
 
@@ -40,7 +44,8 @@ async fn response_is_accepted_once_per_cluster_and_only_in_the_requesting_browse
     }
     let (mut fixture, key) = start_with_idp(3, &json!({})).await?;
     let (mut browser, content) = start_login(&fixture, 0).await?;
-    let response = build_signed_form(&key, &content.with_attributes(&[MIRA]))?.with("RelayState", "https://evil.example");
+    let response =
+        build_signed_form(&key, &content.with_attributes(&[MIRA]))?.with("RelayState", "https://evil.example");
     let page = post_cross_site(&fixture, &mut browser, &response).await?;
     fixture.finish_sign_in(&mut browser, page).await?;
 
@@ -50,8 +55,12 @@ async fn response_is_accepted_once_per_cluster_and_only_in_the_requesting_browse
         assert_rejected(&post_cross_site(&fixture, &mut other, &stolen).await?, 403, "did not ask for it")?;
         ensure!(!is_signed_in(&mut other).await?);
     }
-    assert_rejected(&browser.submit(&build_form("/saml/SSO", "SAMLResponse", "<a")).await?, 400, "no XML")?;
-    assert_rejected(&browser.submit(&build_signed_form(&key, &SamlResponseBuilder::new(0, "", "", ""))?).await?, 403, "no request")?;
+    assert_rejected(&browser.submit(&build_form("/saml/SSO", "SAMLResponse", "<a")).await?, 400, "invalid XML")?;
+    assert_rejected(
+        &browser.submit(&build_signed_form(&key, &SamlResponseBuilder::new(0, "", "", ""))?).await?,
+        403,
+        "not a response to any of our requests",
+    )?;
 
     let (mut waiting, content) = start_login(&fixture, 0).await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
@@ -125,7 +134,9 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
     let (fixture, key) = start_with_idp(1, &settings).await?;
     let sp_metadata = fixture.browser().open("/saml/metadata").await?.response()?.body.clone();
     ensure!(
-        sp_metadata.contains(r#"entityID="urn:iam:old""#) && sp_metadata.contains("aes256-gcm") && sp_metadata.contains("isMemberOf"),
+        sp_metadata.contains(r#"entityID="urn:iam:old""#)
+            && sp_metadata.contains("aes256-gcm")
+            && sp_metadata.contains("isMemberOf"),
         "{sp_metadata}"
     );
     let certificate = format!(
@@ -137,12 +148,20 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
     let high = "https://refeds.org/assurance/IAP/high";
     let attributes =
         [(EPPN, "root@elsewhere.example"), ("uid", "mira"), ("isMemberOf", "atlas"), ("eduPersonAssurance", high)];
-    let content = SamlResponseBuilder { authn_context: "https://refeds.org/profile/mfa", clock_skew_seconds: 30, ..content.with_attributes(&attributes) };
-    let sealed = encrypt_element(&key.sign(&content.render_assertion(true))?, &certificate, ("aes128-gcm", "rsa-oaep-mgf1p"))?;
+    let content = SamlResponseBuilder {
+        authn_context: "https://refeds.org/profile/mfa",
+        clock_skew_seconds: 30,
+        ..content.with_attributes(&attributes)
+    };
+    let sealed =
+        encrypt_element(&key.sign(&content.render_assertion(true))?, &certificate, ("aes128-gcm", "rsa-oaep-mgf1p"))?;
     let response = content.render_response(&format!("<a:EncryptedAssertion>{sealed}</a:EncryptedAssertion>"), false);
     let page = post_cross_site(&fixture, &mut browser, &build_form("/saml/SSO", "SAMLResponse", &response)).await?;
     let tokens = fixture.finish_sign_in(&mut browser, page).await?;
-    ensure!(token_groups(&tokens)? == "/uni /uni/atlas" && decode_claims(&tokens.id)?["acr"] == "https://refeds.org/profile/mfa");
+    ensure!(
+        token_groups(&tokens)? == "/uni /uni/atlas"
+            && decode_claims(&tokens.id)?["acr"] == "https://refeds.org/profile/mfa"
+    );
     // The principal name is ignored, because its domain does not belong to the IdP.
     ensure!(fixture.get_user("mira").await?["assurance"] == json!([high]));
 
@@ -150,21 +169,28 @@ async fn encrypted_assertion_provides_groups_assurance_and_mfa() -> Result<()> {
     for (signed_in_since, is_enough) in [(600, false), (0, true)] {
         let page = browser.open(&again).await?;
         ensure!(decode_message(&page, "SAMLRequest")?.contains(r#"ForceAuthn="true""#));
-        let content = SamlResponseBuilder { authn_age_seconds: signed_in_since, ..response_for(0, &page)?.with_attributes(&attributes) };
+        let content = SamlResponseBuilder {
+            authn_age_seconds: signed_in_since,
+            ..response_for(0, &page)?.with_attributes(&attributes)
+        };
         let page = post_cross_site(&fixture, &mut browser, &build_signed_form(&key, &content)?).await?;
         ensure!(page_contains(&page, "could not be accepted") != is_enough, "{page:?}");
     }
     fixture.update_source("uni", &json!({ "authn_contexts": "https://refeds.org/profile/mfa" })).await?;
     ensure!(page_contains(&log_in_at_idp(&fixture, (0, &key), &attributes).await?.1, "could not be accepted"));
     let (mut browser, content) = start_login(&fixture, 0).await?;
-    let error_form =
-        build_form("/saml/SSO", "SAMLResponse", &content.render_response("", false).replace("status:Success", "status:Responder"));
+    let error_form = build_form(
+        "/saml/SSO",
+        "SAMLResponse",
+        &content.render_response("", false).replace("status:Success", "status:Responder"),
+    );
     ensure!(page_contains(&post_cross_site(&fixture, &mut browser, &error_form).await?, "was not completed"));
     fixture.cluster.finish().await
 }
 
 fn build_logout_request(fixture: &Fixture, id: &str, session: &str) -> String {
-    let (issuer, to, now, signature) = (entity_id(0), &fixture.realm.issuer, saml::format_instant(0), saml::signature_template(id));
+    let (issuer, to, now, signature) =
+        (entity_id(0), &fixture.realm.issuer, saml::format_instant(0), saml::signature_template(id));
     format!(
         r#"<LogoutRequest xmlns="urn:oasis:names:tc:SAML:2.0:protocol" xmlns:a="urn:oasis:names:tc:SAML:2.0:assertion" ID="{id}"
  Destination="{to}/saml/SingleLogout" IssueInstant="{now}" Version="2.0"><a:Issuer>{issuer}</a:Issuer>{signature}
@@ -181,25 +207,43 @@ async fn single_logout_finds_the_session_by_name_and_index_without_a_cookie() ->
     let mut browsers = Vec::new();
     for session in ["_desk", "_phone"] {
         let (mut browser, content) = start_login(&fixture, 0).await?;
-        post_cross_site(&fixture, &mut browser, &build_signed_form(&key, &SamlResponseBuilder { session_index: session, ..content.with_attributes(&[MIRA]) })?).await?;
+        post_cross_site(
+            &fixture,
+            &mut browser,
+            &build_signed_form(
+                &key,
+                &SamlResponseBuilder { session_index: session, ..content.with_attributes(&[MIRA]) },
+            )?,
+        )
+        .await?;
         browsers.push(browser);
     }
     let send = async |request: &str| {
-        fixture.browser().submit(&build_form("/saml/SingleLogout", "SAMLRequest", request).with("RelayState", "r")).await
+        fixture
+            .browser()
+            .submit(&build_form("/saml/SingleLogout", "SAMLRequest", request).with("RelayState", "r"))
+            .await
     };
     let request = build_logout_request(&fixture, "_out", "_desk");
     assert_rejected(&send(&request.replace(&saml::signature_template("_out"), "")).await?, 403, "not signed")?;
     ensure!(is_signed_in(&mut browsers[0]).await?);
     let request = key.sign(&request)?;
     let page = send(&request).await?;
-    ensure!(decode_message(&page, "SAMLResponse")?.contains(r#"InResponseTo="_out""#) && page.parameter("RelayState") == "r");
+    ensure!(
+        decode_message(&page, "SAMLResponse")?.contains(r#"InResponseTo="_out""#)
+            && page.parameter("RelayState") == "r"
+    );
     ensure!(!is_signed_in(&mut browsers[0]).await? && is_signed_in(&mut browsers[1]).await?);
     assert_rejected(&send(&request).await?, 403, "used before")?;
 
     let phone = &mut browsers[1];
     let confirmation = phone.open("/logout").await?.form("csrf")?;
     let page = phone.submit(&confirmation).await?;
-    let redirect = BrowserPage::ExternalRedirect(unescape_html(text_between(&page.response()?.body, "class=\"button\" href=\"", "\"")?));
+    let redirect = BrowserPage::ExternalRedirect(unescape_html(text_between(
+        &page.response()?.body,
+        "class=\"button\" href=\"",
+        "\"",
+    )?));
     ensure!(
         decode_message(&redirect, "SAMLRequest")?.contains(">_once</saml:NameID><samlp:SessionIndex>_phone<")
             && !is_signed_in(phone).await?

@@ -11,17 +11,23 @@ use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::saml::{self, SamlKey};
 use woad_tests::{
-    TestApplication, DocumentServer, ExternalProgram, ClientType, PASSWORD, TestUser, TokenSet, create_artifacts_dir, find_node_modules, skip_test,
+    ClientType, DocumentServer, ExternalProgram, PASSWORD, TestApplication, TestUser, TokenSet, create_artifacts_dir,
+    find_node_modules, skip_test,
 };
 
+use crate::fixture::{Fixture, SCOPE, as_text, merge, token_groups};
 use crate::saml_idp_servers::{self, IdpProduct, IdpServer};
-use crate::fixture::{SCOPE, Fixture, token_groups, as_text, merge};
 
 const CHROMIUM: &str = "/usr/bin/chromium";
 const PATIENCE: Duration = Duration::from_secs(140);
 
 /// Publishes the IdP's current metadata in the federation, among thirty other entities.
-async fn publish_federation_metadata(fixture: &Fixture, server: &DocumentServer, signer: &SamlKey, provider: &IdpServer) -> Result<String> {
+async fn publish_federation_metadata(
+    fixture: &Fixture,
+    server: &DocumentServer,
+    signer: &SamlKey,
+    provider: &IdpServer,
+) -> Result<String> {
     let trusted = [reqwest::Certificate::from_pem(fixture.ca.pem().as_bytes())?];
     let client = reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?;
     let metadata = client.get(provider.metadata_url()).send().await?.error_for_status()?.text().await?;
@@ -32,11 +38,10 @@ async fn publish_federation_metadata(fixture: &Fixture, server: &DocumentServer,
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn simplesamlphp_and_lemonldap_users_sign_in_and_out_with_chromium() -> Result<()> {
-    let Some(modules) = find_node_modules().filter(|_| Path::new(CHROMIUM).exists() && saml_idp_servers::are_installed())
+    let Some(modules) =
+        find_node_modules().filter(|_| Path::new(CHROMIUM).exists() && saml_idp_servers::are_installed())
     else {
-        return skip_test(
-            "this needs SimpleSAMLphp, LemonLDAP::NG, xmlsec1, Chromium and the packages of tests/web",
-        );
+        return skip_test("this needs SimpleSAMLphp, LemonLDAP::NG, xmlsec1, Chromium and the packages of tests/web");
     };
     let fixture = Fixture::new(3).await?;
     let (server, signer) = (DocumentServer::start(&fixture.ca).await?, SamlKey::new()?);
@@ -56,8 +61,13 @@ async fn simplesamlphp_and_lemonldap_users_sign_in_and_out_with_chromium() -> Re
     fixture.woadctl("user grant root administrator")?;
     // The browser ends up at one of Woad's own pages, with the authorization code in the URL.
     let redirect_uri = format!("{}/readyz", fixture.realm.issuer);
-    let client =
-        fixture.realm.create_client_from(fixture.admin(), &TestApplication::registration_body("notebook", ClientType::Confidential, &redirect_uri)).await?;
+    let client = fixture
+        .realm
+        .create_client_from(
+            fixture.admin(),
+            &TestApplication::registration_body("notebook", ClientType::Confidential, &redirect_uri),
+        )
+        .await?;
     let notebook = TestApplication::from_client(client, &redirect_uri, ClientType::Confidential);
     let input = json!({
         "chromium": CHROMIUM, "artifacts": create_artifacts_dir("saml")?, "issuer": fixture.realm.issuer, "password": PASSWORD,
@@ -74,9 +84,12 @@ async fn simplesamlphp_and_lemonldap_users_sign_in_and_out_with_chromium() -> Re
             ensure!(report["fault"] == "" && (is_first || report["changed"] == 1), "{report}");
         }
         let input = merge(&input, &json!({ "is_first": is_first }));
-        let output: Value = ExternalProgram::node(&modules, "saml.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
+        let output: Value =
+            ExternalProgram::node(&modules, "saml.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
         for (name, expected) in [("mira", "/lab /lab/atlas /lab/cms"), ("dwho", "/fed /fed/lhcb")] {
-            let tokens = TokenSet::from_response(notebook.redeem_code(fixture.endpoint(), as_text(&output["codes"][name])).await?)?;
+            let tokens = TokenSet::from_response(
+                notebook.redeem_code(fixture.endpoint(), as_text(&output["codes"][name])).await?,
+            )?;
             ensure!(token_groups(&tokens)? == expected, "{name}: {:?}", token_groups(&tokens));
             ensure!(fixture.get_user(name).await?["assurance"] == json!(["https://refeds.org/assurance/IAP/medium"]));
         }

@@ -11,7 +11,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::process::{Child, Command};
 use tokio_util::task::AbortOnDropHandle;
 use woad_tests::saml::SamlKey;
-use woad_tests::{TestCa, PASSWORD, eventually, free_address, tools};
+use woad_tests::{PASSWORD, TestCa, eventually, free_address, tools};
 
 use crate::fixture::PATIENCE;
 
@@ -42,7 +42,8 @@ pub(crate) fn are_installed() -> bool {
 impl IdpServer {
     /// Prepares an IdP without starting it.
     pub(crate) async fn new(product: IdpProduct, ca: &TestCa) -> Result<Self> {
-        let (listener, tls, backend_address) = (TcpListener::bind("127.0.0.1:0").await?, ca.acceptor()?, free_address()?);
+        let (listener, tls, backend_address) =
+            (TcpListener::bind("127.0.0.1:0").await?, ca.acceptor()?, free_address()?);
         let origin = format!("https://{}", listener.local_addr()?);
         let relaying = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
@@ -52,7 +53,10 @@ impl IdpServer {
                     // Wait for data first: both products serve one connection at a time, and browsers open connections
                     // that they never use.
                     tokio::io::AsyncBufReadExt::fill_buf(&mut outer).await?;
-                    anyhow::Ok(tokio::io::copy_bidirectional(&mut outer, &mut TcpStream::connect(backend_address).await?).await?)
+                    anyhow::Ok(
+                        tokio::io::copy_bidirectional(&mut outer, &mut TcpStream::connect(backend_address).await?)
+                            .await?,
+                    )
                 });
             }
         });
@@ -76,15 +80,20 @@ impl IdpServer {
         fs::write(dir.join("key.pem"), key.key)?;
         fs::write(dir.join("certificate.pem"), key.certificate)?;
         let (program, args) = match self.product {
-            IdpProduct::SimpleSamlPhp => {
-                ("php", format!("-q -d session.save_path={} -S {} -t {SIMPLESAMLPHP}", dir.display(), self.backend_address))
+            IdpProduct::SimpleSamlPhp => (
+                "php",
+                format!("-q -d session.save_path={} -S {} -t {SIMPLESAMLPHP}", dir.display(), self.backend_address),
+            ),
+            IdpProduct::LemonLdap => {
+                ("plackup", format!("-E deployment --listen {} lemonldap.psgi", self.backend_address))
             }
-            IdpProduct::LemonLdap => ("plackup", format!("-E deployment --listen {} lemonldap.psgi", self.backend_address)),
         };
         let mut command = Command::new(program);
         command.args(args.split(' ')).current_dir(CONFIGURATIONS).stdin(Stdio::null()).kill_on_drop(true);
         command.env("SIMPLESAMLPHP_CONFIG_DIR", format!("{CONFIGURATIONS}/simplesamlphp"));
         self.child = Some(command.env("FOLDER", dir).env("ORIGIN", &self.origin).env("PASSWORD", PASSWORD).spawn()?);
-        eventually("the provider listens", PATIENCE, async || TcpStream::connect(self.backend_address).await.ok()).await.map(drop)
+        eventually("the provider listens", PATIENCE, async || TcpStream::connect(self.backend_address).await.ok())
+            .await
+            .map(drop)
     }
 }

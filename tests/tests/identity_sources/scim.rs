@@ -4,11 +4,11 @@ use anyhow::{Result, ensure};
 use http::Method;
 use serde_json::{Value, json};
 use tempfile::NamedTempFile;
-use woad_tests::{HttpResponse, ExternalProgram, TestUser, ScimClient, skip_test, find_python};
+use woad_tests::{ExternalProgram, HttpResponse, ScimClient, TestUser, find_python, skip_test};
 
+use crate::fixture::{Fixture, PATIENCE, as_text, decode_claims};
 use crate::mock_oidc_provider::MockProvider;
 use crate::oidc_provider::has_session;
-use crate::fixture::{PATIENCE, Fixture, decode_claims, as_text};
 
 /// Creates a SCIM key for the identity source `hr`.
 fn create_key(fixture: &Fixture) -> Result<Value> {
@@ -18,7 +18,8 @@ fn create_key(fixture: &Fixture) -> Result<Value> {
 }
 
 async fn send(fixture: &Fixture, key: &Value, (method, path): (Method, &str), body: &Value) -> Result<HttpResponse> {
-    let request = fixture.endpoint().request(method, &format!("/scim/v2/idm/hr{path}")).bearer_auth(as_text(&key["key"]));
+    let request =
+        fixture.endpoint().request(method, &format!("/scim/v2/idm/hr{path}")).bearer_auth(as_text(&key["key"]));
     fixture.endpoint().send(request.header("content-type", "application/scim+json").body(body.to_string())).await
 }
 
@@ -68,7 +69,10 @@ async fn user_deactivated_by_scim_in_any_syntax_has_no_active_token_on_any_node(
         patch(json!({ "op": "replace", "path": "active", "value": true })).await?.expect_status(200)?;
     }
     patch(json!({ "op": "replace", "path": "active", "value": "perhaps" })).await?.expect_status(400)?;
-    ensure!(fixture.failed_login_status("grace", woad_tests::PASSWORD).await? == 403, "a password that the provider made up counts");
+    ensure!(
+        fixture.failed_login_status("grace", woad_tests::PASSWORD).await? == 403,
+        "a password that the provider made up counts"
+    );
 
     fixture.woadctl(&format!("idm key delete hr {} --yes", as_text(&key["id"])))?;
     patch(json!({ "op": "replace", "path": "active", "value": true })).await?.expect_status(401)?;

@@ -2,10 +2,10 @@
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::{Slapd, eventually, skip_test, quick_or_full};
+use woad_tests::{Slapd, eventually, quick_or_full, skip_test};
 
+use crate::fixture::{Fixture, PATIENCE, as_text};
 use crate::mock_ldap::MockDirectory;
-use crate::fixture::{PATIENCE, Fixture, as_text};
 
 fn user_name(number: usize) -> String {
     format!("p{number:05}")
@@ -92,7 +92,9 @@ async fn few_missing_users_are_suspended_but_many_need_confirmation() -> Result<
     ensure!(fixture.woadctl("idm sync lab --suspend-up-to 11 -o json")?.parse::<Value>()?["suspended"] == 11);
 
     fixture.update_source("lab", &json!({ "filter": "(objectClass=inetOrgPerson)" })).await?;
-    ensure!(fixture.sync("lab").await?["changed"] == 10 && fixture.get_user(&user_name(19)).await?["status"] == "active");
+    ensure!(
+        fixture.sync("lab").await?["changed"] == 10 && fixture.get_user(&user_name(19)).await?["status"] == "active"
+    );
     fixture.cluster.finish().await
 }
 
@@ -136,7 +138,10 @@ async fn malformed_response_fails_only_the_current_sync() -> Result<()> {
     fixture.create_source("lab", "openldap", &directory.settings).await?;
     fixture.sync("lab").await?;
     directory.set_malformed(true);
-    ensure!(fixture.sync("lab").await?["fault"] != "" && fixture.failed_login_status("somebody", "a password").await? == 503);
+    ensure!(
+        fixture.sync("lab").await?["fault"] != ""
+            && fixture.failed_login_status("somebody", "a password").await? == 503
+    );
     directory.set_malformed(false);
     count_sync_log_entries(&fixture).await?;
     // Stop without checking the node's log, which contains the LDAP library's panic.

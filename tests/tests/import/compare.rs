@@ -3,12 +3,14 @@
 use anyhow::Result;
 use serde_json::json;
 
-use crate::indigo::{IMPORT_ARGS, MIRA, IndigoFixture, storage_client};
 use crate::fixture::{Fixture, as_text};
+use crate::indigo::{IMPORT_ARGS, IndigoFixture, MIRA, storage_client};
 
 #[tokio::test]
 async fn comparison_finds_exactly_the_planted_differences() -> Result<()> {
-    let (Some((site, _)), new) = tokio::try_join!(IndigoFixture::imported(), Fixture::new_secondary())? else { return Ok(()) };
+    let (Some((site, _)), new) = tokio::try_join!(IndigoFixture::imported(), Fixture::new_secondary())? else {
+        return Ok(());
+    };
     let old = site.fixture;
     for file in ["iam.sql", "keystore.jwks", "totp.password"] {
         new.write_file(file, std::fs::read(old.dir.path().join(file))?)?;
@@ -39,8 +41,9 @@ async fn comparison_finds_exactly_the_planted_differences() -> Result<()> {
     new.call("PATCH", "", &json!({ "settings": { "default_profile": "wlcg" } })).await?;
     let report = new.woadctl(&compare).await?;
     let differences = report.json["differences"].as_array().into_iter().flatten();
-    let differences: Vec<String> =
-        differences.map(|difference| ["request", "at", "old", "new"].map(|name| as_text(&difference[name])).join(" ")).collect();
+    let differences: Vec<String> = differences
+        .map(|difference| ["request", "at", "old", "new"].map(|name| as_text(&difference[name])).join(" "))
+        .collect();
     let planted = [
         "token claims.aud nothing \"https://wlcg.cern.ch/jwt/v1/any\"".to_owned(),
         "token claims.wlcg.ver nothing \"1.0\"".to_owned(),

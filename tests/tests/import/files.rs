@@ -3,7 +3,7 @@
 use anyhow::Result;
 use serde_json::{Value, json};
 use woad_tests::guide::repository_root;
-use woad_tests::{PASSWORD, skip_test, find_python, tools};
+use woad_tests::{PASSWORD, find_python, skip_test, tools};
 
 use crate::fixture::{Fixture, as_text};
 
@@ -112,7 +112,10 @@ async fn invalid_lines_are_reported_and_a_second_run_reverts_nothing() -> Result
     report.assert_only_lines("not carried", &["line 3, ben", "line 4,", "line 5, ida: nowhere"])?;
     report.assert_only_lines("kept", &["line 2, zoe: differs here in: name", "line 2, zoe: cms"])?;
     assert_eq!(fixture.list_user_names().await?, "ida zoe");
-    assert_eq!((as_text(&fixture.get_user("zoe").await?["name"]["given"]), fixture.list_group_names("zoe").await?.as_str()), ("Zoe", ""));
+    assert_eq!(
+        (as_text(&fixture.get_user("zoe").await?["name"]["given"]), fixture.list_group_names("zoe").await?.as_str()),
+        ("Zoe", "")
+    );
     assert_eq!(fixture.import("file more.csv --dates dmy").await?.count("people", "carried"), 1);
     fixture.cluster.finish().await
 }
@@ -125,7 +128,8 @@ async fn ldif_imports_ids_hashes_locks_and_nested_groups() -> Result<()> {
     let zoe = fixture.get_user("zoe").await?;
     assert_eq!((as_text(&zoe["id"]), as_text(&zoe["name"]["given"])), ("eeeeeeee-0000-4000-8000-000000000001", "Zoë"));
     assert_eq!(fixture.list_group_names("zoe").await?, "inner outer");
-    for (name, password, expected) in [("zoe", PASSWORD, false), ("zoe", "pässword", true), ("locked", "pässword", false)]
+    for (name, password, expected) in
+        [("zoe", PASSWORD, false), ("zoe", "pässword", true), ("locked", "pässword", false)]
     {
         assert_eq!(fixture.can_sign_in(name, password).await?, expected, "{name}");
     }
@@ -139,7 +143,8 @@ async fn exported_file_can_be_imported() -> Result<()> {
     assert!(fixture.woadctl("export --realm main --out all.jsonl").await?.succeeded);
     let report = fixture.woadctl("import file all.jsonl --realm other").await?;
     assert!(report.succeeded && report.count("", "carried") == 3, "{report:?}");
-    let (original, imported) = (fixture.get_user("zoe").await?, fixture.admin().get_json("/v1/realms/other/users/name:zoe").await?);
+    let (original, imported) =
+        (fixture.get_user("zoe").await?, fixture.admin().get_json("/v1/realms/other/users/name:zoe").await?);
     for field in ["id", "name", "end_time_ms"] {
         assert_eq!(original[field], imported[field], "{field}");
     }

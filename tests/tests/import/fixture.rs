@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_test_authenticator::AuthenticatorApp;
 use woad_tests::{
-    AdminClient, HttpResponse, TestApplication, Browser, Client, Cluster, HttpsEndpoint, HOST, ClientType, MariaDb, Node, PASSWORD, BrowserPage, Realm,
-    ClusterSetup, TokenSet, skip_test, program,
+    AdminClient, Browser, BrowserPage, Client, ClientType, Cluster, ClusterSetup, HOST, HttpResponse, HttpsEndpoint,
+    MariaDb, Node, PASSWORD, Realm, TestApplication, TokenSet, find_program, skip_test,
 };
 
 pub(crate) struct Fixture {
@@ -58,7 +58,8 @@ impl ImportReport {
     /// Returns the report lines with this verdict, each formatted as location, name and reason.
     pub(crate) fn lines(&self, verdict: &str) -> Vec<String> {
         let all = self.json["lines"].as_array().into_iter().flatten().filter(|line| line["verdict"] == verdict);
-        all.map(|line| format!("{}, {}: {}", as_text(&line["place"]), as_text(&line["what"]), as_text(&line["why"]))).collect()
+        all.map(|line| format!("{}, {}: {}", as_text(&line["place"]), as_text(&line["what"]), as_text(&line["why"])))
+            .collect()
     }
 
     /// Asserts that a line with this verdict contains all the given fragments.
@@ -145,7 +146,10 @@ impl Fixture {
     /// Builds a `woadctl` command with the given space-separated arguments.
     pub(crate) fn woadctl_command(&self, parts: &str) -> Result<Command> {
         let mut command = Command::new(find_program("woadctl")?);
-        command.arg("--socket").arg(self.cluster.nodes[self.node_index].data_dir().join("woad.sock")).args(["--output", "json"]);
+        command
+            .arg("--socket")
+            .arg(self.cluster.nodes[self.node_index].data_dir().join("woad.sock"))
+            .args(["--output", "json"]);
         command.args(parts.split_whitespace()).current_dir(self.dir.path()).stdin(Stdio::null());
         Ok(command)
     }
@@ -158,7 +162,11 @@ impl Fixture {
             !self.cluster.secrets().iter().any(|item| stdout.contains(item) || stderr.contains(item)),
             "{parts} shows a secret"
         );
-        Ok(ImportReport { succeeded: output.status.success(), json: serde_json::from_str(&stdout).unwrap_or_default(), stderr })
+        Ok(ImportReport {
+            succeeded: output.status.success(),
+            json: serde_json::from_str(&stdout).unwrap_or_default(),
+            stderr,
+        })
     }
 
     pub(crate) async fn import(&self, parts: &str) -> Result<ImportReport> {
@@ -225,6 +233,9 @@ impl Fixture {
     /// Signs a user in with the default password and returns the `sub` from the userinfo endpoint.
     pub(crate) async fn fetch_subject(&self, name: &str) -> Result<String> {
         let tokens = self.finish_sign_in(self.log_in(name, PASSWORD).await?).await?;
-        Ok(as_text(&self.endpoint().get_with_bearer("/userinfo", &tokens.access).await?.expect_status(200)?.json()?["sub"]).to_owned())
+        Ok(as_text(
+            &self.endpoint().get_with_bearer("/userinfo", &tokens.access).await?.expect_status(200)?.json()?["sub"],
+        )
+        .to_owned())
     }
 }

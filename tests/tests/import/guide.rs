@@ -3,10 +3,10 @@
 use std::fs;
 
 use anyhow::Result;
-use woad_tests::guide::{GuideSandbox, cluster_setup_blocks, block, read_page, script};
+use woad_tests::guide::{GuideSandbox, block, cluster_setup_blocks, read_page, script};
 
-use crate::indigo::{SQL_FILES, TOTP_PASSWORD, read_keystore};
 use crate::fixture::start_database;
+use crate::indigo::{SQL_FILES, TOTP_PASSWORD, read_keystore};
 
 #[tokio::test]
 async fn migration_guide_works_as_written() -> Result<()> {

@@ -8,9 +8,9 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_tests::guide::repository_root;
-use woad_tests::{HttpResponse, TestApplication, Client, ClientType, MariaDb, PASSWORD, TokenSet, tools};
+use woad_tests::{Client, ClientType, HttpResponse, MariaDb, PASSWORD, TestApplication, TokenSet, tools};
 
-use crate::fixture::{ImportReport, Fixture, client, start_database, pluck, as_text};
+use crate::fixture::{Fixture, ImportReport, as_text, client, pluck, start_database};
 
 pub(crate) const SQL_FILES: [&str; 2] = ["indigo-tables.sql", "indigo-site.sql"];
 pub(crate) const IMPORT_ARGS: &str =
@@ -72,12 +72,18 @@ fn decode_jwt_part(token: &str, index: usize) -> Result<Value> {
 impl IndigoFixture {
     /// Sets up the site without importing it. Returns `None` if the test has to be skipped.
     pub(crate) async fn new(nodes: usize) -> Result<Option<Self>> {
-        let (Some(old_database), fixture) = tokio::try_join!(start_database(&SQL_FILES), Fixture::new(nodes))? else { return Ok(None) };
+        let (Some(old_database), fixture) = tokio::try_join!(start_database(&SQL_FILES), Fixture::new(nodes))? else {
+            return Ok(None);
+        };
         fixture.write_file("keystore.jwks", read_keystore()?)?;
         fixture.write_file("totp.password", format!("{TOTP_PASSWORD}\n"))?;
-        for secret in
-            [TOTP_PASSWORD, &portal_client().client.secret, &storage_client().secret, &old_refresh_token("mira"), REGISTRATION_TOKEN]
-        {
+        for secret in [
+            TOTP_PASSWORD,
+            &portal_client().client.secret,
+            &storage_client().secret,
+            &old_refresh_token("mira"),
+            REGISTRATION_TOKEN,
+        ] {
             fixture.cluster.register_secret(secret);
         }
         Ok(Some(Self { database: old_database, fixture }))
@@ -103,7 +109,9 @@ impl IndigoFixture {
 
     /// Reads `path` with an access token of the client `storage_client`.
     pub(crate) async fn read(&self, path: &str) -> Result<Value> {
-        let token = TokenSet::from_response(self.fixture.endpoint().request_token(&storage_client(), "scim:read iam:admin.read").await?)?;
+        let token = TokenSet::from_response(
+            self.fixture.endpoint().request_token(&storage_client(), "scim:read iam:admin.read").await?,
+        )?;
         self.fixture.endpoint().get_with_bearer(path, &token.access).await?.expect_status(200)?.json()
     }
 
@@ -113,22 +121,39 @@ impl IndigoFixture {
         let claims = decode_jwt_part(&tokens.access, 1)?;
         assert_eq!((as_text(&claims["sub"]), as_text(&claims["aud"])), (MIRA, "https://se.example.org"));
         let introspection = self.fixture.endpoint().introspect(&storage_client(), &tokens.access).await?.json()?;
-        assert_eq!((&introspection["active"], as_text(&introspection["client_id"]), as_text(&introspection["sub"])), (&json!(true), "portal", MIRA));
-        assert_eq!(self.fixture.endpoint().introspect(&client("storage", "other-secret"), &tokens.access).await?.status, 401);
+        assert_eq!(
+            (&introspection["active"], as_text(&introspection["client_id"]), as_text(&introspection["sub"])),
+            (&json!(true), "portal", MIRA)
+        );
+        assert_eq!(
+            self.fixture.endpoint().introspect(&client("storage", "other-secret"), &tokens.access).await?.status,
+            401
+        );
         assert_eq!(self.refresh("tove").await?.error(), "invalid_grant", "it had expired");
         let retired = client("retired", "the-secret-of-a-retired-application");
         assert_eq!(self.fixture.endpoint().request_token(&retired, "openid").await?.error(), "invalid_grant");
-        self.fixture.endpoint().get_with_bearer("/iam/api/client-registration/agent", REGISTRATION_TOKEN).await?.expect_status(200).map(drop)
+        self.fixture
+            .endpoint()
+            .get_with_bearer("/iam/api/client-registration/agent", REGISTRATION_TOKEN)
+            .await?
+            .expect_status(200)
+            .map(drop)
     }
 
     async fn assert_users_imported(&self) -> Result<()> {
         let mira = self.read(&format!("/scim/Users/{MIRA}")).await?;
-        assert_eq!((as_text(&mira["name"]["givenName"]), as_text(&mira["name"]["familyName"])), ("Míra", "D'Ångström; (jr)"));
+        assert_eq!(
+            (as_text(&mira["name"]["givenName"]), as_text(&mira["name"]["familyName"])),
+            ("Míra", "D'Ångström; (jr)")
+        );
         assert_eq!(mira["addresses"][0]["locality"], "Forlì");
         assert_eq!(pluck(&mira["groups"], "display"), ["cms", "cms/analysis", "cms/analysis/admin"]);
         let extension = &mira[EXTENSION];
         assert_eq!(pluck(&extension["certificates"], "subjectDn"), ["CN=Alice Example,O=Test Grid,C=IT"]);
-        assert_eq!([pluck(&extension["oidcIds"], "subject"), pluck(&extension["sshKeys"], "display")], [["1044"], ["laptop"]]);
+        assert_eq!(
+            [pluck(&extension["oidcIds"], "subject"), pluck(&extension["sshKeys"], "display")],
+            [["1044"], ["laptop"]]
+        );
         assert_eq!(pluck(&extension["samlIds"], "attributeId"), ["urn:oid:1.3.6.1.4.1.5923.1.1.1.6"]);
         assert_eq!(
             pluck(&self.read(&format!("/iam/account/{MIRA}/labels")).await?, "name"),

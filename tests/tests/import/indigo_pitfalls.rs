@@ -5,8 +5,11 @@ use http::Method;
 use serde_json::{Value, json};
 use woad_tests::PASSWORD;
 
-use crate::indigo::{EXTENSION, IMPORT_ARGS, MIRA, REGISTRATION_TOKEN, IndigoFixture, read_keystore, portal_client, storage_client, old_refresh_token, build_unsigned_jwt};
-use crate::fixture::{client, pluck, as_text};
+use crate::fixture::{as_text, client, pluck};
+use crate::indigo::{
+    EXTENSION, IMPORT_ARGS, IndigoFixture, MIRA, REGISTRATION_TOKEN, build_unsigned_jwt, old_refresh_token,
+    portal_client, read_keystore, storage_client,
+};
 
 #[tokio::test]
 async fn users_locked_out_of_indigo_stay_locked_out() -> Result<()> {
@@ -19,7 +22,7 @@ async fn users_locked_out_of_indigo_stay_locked_out() -> Result<()> {
     assert!(site.fixture.can_sign_in("mira", PASSWORD).await?);
     site.database
         .execute("UPDATE iam_account SET active = 0 WHERE ID = 2; UPDATE client_details SET active = 0 WHERE id = 3")?;
-    site.import().await?.assert_line("kept", &["mira", "was suspended there since"])?;
+    site.import().await?.assert_line("kept", &["mira", "was suspended at the source since"])?;
     assert!(!site.fixture.can_sign_in("mira", PASSWORD).await?);
     assert_eq!(site.refresh("mira").await?.error(), "invalid_grant");
     assert_eq!(site.fixture.endpoint().request_token(&storage_client(), "scim:read").await?.error(), "invalid_grant");
@@ -30,7 +33,7 @@ async fn users_locked_out_of_indigo_stay_locked_out() -> Result<()> {
 async fn token_does_not_pass_to_the_new_holder_of_its_user_name() -> Result<()> {
     let Some((site, report)) = IndigoFixture::imported().await? else { return Ok(()) };
     report.assert_line("not carried", &["refresh_token 4, bert", "older than the account"])?;
-    report.assert_line("not carried", &["refresh_token 5, gone", "nobody has this user name"])?;
+    report.assert_line("not carried", &["refresh_token 5, gone", "no user has this user name"])?;
     for name in ["bert", "gone"] {
         assert_eq!(site.refresh(name).await?.error(), "invalid_grant", "{name}");
     }
@@ -60,7 +63,9 @@ async fn second_run_adds_new_records_and_reverts_nothing() -> Result<()> {
     let Some((site, _)) = IndigoFixture::imported().await? else { return Ok(()) };
     let (fixture, new_password) = (&site.fixture, "quite another 93 phrase");
     fixture.call("PUT", &format!("/users/{MIRA}/password"), &json!({ "password": new_password })).await?;
-    fixture.call("DELETE", &format!("/groups/bbbbbbbb-0000-4000-8000-000000000002/members/{MIRA}"), &Value::Null).await?;
+    fixture
+        .call("DELETE", &format!("/groups/bbbbbbbb-0000-4000-8000-000000000002/members/{MIRA}"), &Value::Null)
+        .await?;
     fixture.call("DELETE", "/users/name:twin1", &Value::Null).await?;
     fixture.call("DELETE", "/clients/survey", &Value::Null).await?;
     fixture.endpoint().revoke(&portal_client().client, &old_refresh_token("mira")).await?.expect_status(200)?;
@@ -75,7 +80,10 @@ async fn second_run_adds_new_records_and_reverts_nothing() -> Result<()> {
     ] {
         report.assert_line("kept", &fragments)?;
     }
-    assert_eq!([fixture.can_sign_in("mira", new_password).await?, fixture.can_sign_in("mira", PASSWORD).await?], [true, false]);
+    assert_eq!(
+        [fixture.can_sign_in("mira", new_password).await?, fixture.can_sign_in("mira", PASSWORD).await?],
+        [true, false]
+    );
     assert_eq!(fixture.list_group_names("mira").await?, "cms");
     assert!(fixture.get_user("twin1").await.is_err() && fixture.get_json("/clients/survey").await.is_err());
     assert_eq!(site.refresh("mira").await?.error(), "invalid_grant");
@@ -113,7 +121,7 @@ async fn old_refresh_token_is_valid_only_by_exact_match() -> Result<()> {
     assert_eq!(endpoint.introspect(&storage_client(), &token).await?.active(), Some(true));
     endpoint.revoke(&portal.client, &token).await?.expect_status(200)?;
     assert_eq!(endpoint.introspect(&storage_client(), &token).await?.active(), Some(false));
-    site.import().await?.assert_line("kept", &["refresh_token 1", "has ended here"])?;
+    site.import().await?.assert_line("kept", &["refresh_token 1", "is no longer valid here"])?;
     assert_eq!(site.refresh("mira").await?.error(), "invalid_grant");
     site.fixture.cluster.finish().await
 }
@@ -124,7 +132,10 @@ async fn client_can_be_updated_with_its_old_registration_token() -> Result<()> {
     let (endpoint, path) = (site.fixture.endpoint(), "/iam/api/client-registration/agent");
     let mut agent = endpoint.get_with_bearer(path, REGISTRATION_TOKEN).await?.expect_status(200)?.json()?;
     agent["client_name"] = "Mira's agent".into();
-    endpoint.send(endpoint.request(Method::PUT, path).bearer_auth(REGISTRATION_TOKEN).json(&agent)).await?.expect_status(200)?;
+    endpoint
+        .send(endpoint.request(Method::PUT, path).bearer_auth(REGISTRATION_TOKEN).json(&agent))
+        .await?
+        .expect_status(200)?;
     assert_eq!(site.fixture.get_json("/clients/agent").await?["client_name"], "Mira's agent");
     assert_eq!(endpoint.get_with_bearer("/iam/api/client-registration/portal", REGISTRATION_TOKEN).await?.status, 401);
     site.fixture.cluster.finish().await
@@ -135,8 +146,11 @@ async fn indigo_totp_secrets_need_their_password_and_keep_working() -> Result<()
     let Some(site) = IndigoFixture::new(1).await? else { return Ok(()) };
     site.fixture.write_file("iam.sql", site.database.dump("")?)?;
     site.fixture.write_file("wrong", "not that one")?;
-    site.fixture.import(&IMPORT_ARGS.replace("totp.password", "wrong")).await?.assert_aborted("opens no second factor")?;
-    site.fixture.import("indigo --dump iam.sql").await?.assert_aborted("--totp-password-file is needed")?;
+    site.fixture
+        .import(&IMPORT_ARGS.replace("totp.password", "wrong"))
+        .await?
+        .assert_aborted("decrypts no second factor")?;
+    site.fixture.import("indigo --dump iam.sql").await?.assert_aborted("--totp-password-file is required")?;
     assert_eq!(site.fixture.list_user_names().await?, "");
     assert!(!site.fixture.endpoint().get("/jwk").await?.body.contains("rsa1"));
     site.database.execute("INSERT INTO iam_totp_mfa (ID, ACCOUNT_ID, active, secret) VALUES (3, 12, 1, 'broken')")?;
@@ -169,7 +183,8 @@ async fn common_scopes_are_merged_and_privileged_ones_stay_restricted() -> Resul
     let Some((site, report)) = IndigoFixture::imported().await? else { return Ok(()) };
     report.assert_line("altered", &["scim:write", "stays restricted"])?;
     let scopes = site.read("/iam/api/scopes").await?;
-    let is_restricted = |name: &str| scopes.as_array()?.iter().find(|scope| scope["value"] == name)?["restricted"].as_bool();
+    let is_restricted =
+        |name: &str| scopes.as_array()?.iter().find(|scope| scope["value"] == name)?["restricted"].as_bool();
     assert_eq!(
         ["entitlements", "scim:write", "telescope"].map(is_restricted),
         [Some(true), Some(true), Some(false)],
@@ -182,7 +197,7 @@ async fn common_scopes_are_merged_and_privileged_ones_stay_restricted() -> Resul
 async fn emails_invented_by_an_indigo_upgrade_are_reported() -> Result<()> {
     let Some((site, report)) = IndigoFixture::imported().await? else { return Ok(()) };
     for email in ["12_mira@example.org", "13_mira@example.org"] {
-        report.assert_line("altered", &[email, "made up"])?;
+        report.assert_line("altered", &[email, "probably generated"])?;
     }
     site.fixture.cluster.finish().await
 }

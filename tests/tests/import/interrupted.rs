@@ -28,7 +28,8 @@ async fn import_continues_after_the_leader_and_woadctl_are_killed() -> Result<()
     let (mut fixture, count) = (Fixture::new(3).await?, quick_or_full(800, 100_000));
     let rows = (0..count).map(|number| format!("p{number}\n"));
     fixture.write_file("many.csv", ["user_name\n".to_owned()].into_iter().chain(rows).collect::<String>())?;
-    let mut command = tokio::process::Command::from(fixture.woadctl_command("import file many.csv --realm main --parallel 1")?);
+    let mut command =
+        tokio::process::Command::from(fixture.woadctl_command("import file many.csv --realm main --parallel 1")?);
     let mut first = command.stdout(Stdio::null()).stderr(Stdio::null()).kill_on_drop(true).spawn()?;
     let importer = first.id().and_then(|id| Pid::from_raw(id.try_into().ok()?)).context("woadctl has exited")?;
     run_until(&fixture, importer, 0).await?;

@@ -6,17 +6,21 @@ use anyhow::{Context as _, Result};
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
 use serde_json::{Value, json};
-use woad_test_authenticator::{PasskeyAlgorithm, Passkey};
-use woad_tests::{TestApplication, Browser, Cluster, HttpsEndpoint, ClientType, PASSWORD, ClusterSetup, TokenSet, quick_or_full};
+use woad_test_authenticator::{Passkey, PasskeyAlgorithm};
+use woad_tests::{
+    Browser, ClientType, Cluster, ClusterSetup, HttpsEndpoint, PASSWORD, TestApplication, TokenSet, quick_or_full,
+};
 
+use crate::fixture::{Fixture, as_text, client, pluck};
 use crate::keycloak_export::{self as export, REDIRECT_URI, SECRET, id};
-use crate::fixture::{Fixture, client, pluck, as_text};
 
 const IMPORT_ARGS: &str = "keycloak --export export";
 const OIDC_PATH: &str = "/realms/x/protocol/openid-connect";
 
 async fn start_with_export(nodes: usize) -> Result<Fixture> {
-    let fixture = Fixture::from_cluster(Cluster::start(ClusterSetup { nodes, ..ClusterSetup::default() }).await?, "/realms/x").await?;
+    let fixture =
+        Fixture::from_cluster(Cluster::start(ClusterSetup { nodes, ..ClusterSetup::default() }).await?, "/realms/x")
+            .await?;
     export::write(&fixture)?;
     Ok(fixture)
 }
@@ -32,7 +36,10 @@ async fn client_that_knows_only_keycloak_urls_signs_a_user_in() -> Result<()> {
     report.assert_only_lines("not carried", &["clients, wiki"])?;
     report.assert_line("altered", &["clients, app", "https://app.example.org/any/*"])?;
     assert!(report.stderr.contains("people 7"), "it counts before it writes: {}", report.stderr);
-    let (endpoint, app) = (fixture.endpoint(), TestApplication::from_client(client("app", SECRET), REDIRECT_URI, ClientType::Confidential));
+    let (endpoint, app) = (
+        fixture.endpoint(),
+        TestApplication::from_client(client("app", SECRET), REDIRECT_URI, ClientType::Confidential),
+    );
     let discovery = endpoint.get("/realms/x/.well-known/openid-configuration").await?.expect_status(200)?.json()?;
     assert_eq!(discovery["issuer"], "https://iam.test/realms/x");
     let discovered = |name: &str| as_text(&discovery[name]).trim_start_matches("https://iam.test").to_owned();
@@ -43,14 +50,17 @@ async fn client_that_knows_only_keycloak_urls_signs_a_user_in() -> Result<()> {
         let mut browser = fixture.browser();
         let page = browser.open(&app.authorization_url("openid email", &[]).replace("/authorize", &authorize)).await?;
         let code = app.extract_code(&browser.log_in(page, "mira", PASSWORD).await?)?;
-        let tokens = TokenSet::from_response(endpoint.post_as_client(&token, &app.client, &app.code_grant_form(&code)).await?)?;
+        let tokens =
+            TokenSet::from_response(endpoint.post_as_client(&token, &app.client, &app.code_grant_form(&code)).await?)?;
         assert_eq!(
             (&decode_jwt_part(&tokens.id, 1)?["iss"], &decode_jwt_part(&tokens.id, 0)?["kid"]),
             (&discovery["issuer"], &json!(export::signing_key()?.1))
         );
         assert!(pluck(&endpoint.get(&keys).await?.json()?["keys"], "kid").contains(&export::signing_key()?.1.as_str()));
         assert_eq!(endpoint.get_with_bearer(&userinfo, &tokens.access).await?.json()?["sub"], id(1));
-        let introspection = endpoint.post_as_client(&format!("{OIDC_PATH}/token/introspect"), &app.client, &[("token", &tokens.access)]).await?;
+        let introspection = endpoint
+            .post_as_client(&format!("{OIDC_PATH}/token/introspect"), &app.client, &[("token", &tokens.access)])
+            .await?;
         assert_eq!(introspection.active(), Some(true));
     }
     assert_eq!(endpoint.get("/realms/y/.well-known/openid-configuration").await?.status, 404);
@@ -84,10 +94,10 @@ async fn export_with_missing_user_files_aborts_before_any_write() -> Result<()> 
     let fixture = start_with_export(1).await?;
     let remove = |number: u8| fs::remove_file(fixture.dir.path().join(format!("export/x-users-{number}.json")));
     remove(1)?;
-    fixture.import(IMPORT_ARGS).await?.assert_aborted("x-users-1.json is not there")?;
+    fixture.import(IMPORT_ARGS).await?.assert_aborted("x-users-1.json does not exist")?;
     remove(0).and(remove(2))?;
     for path in ["export", "export/x-realm.json"] {
-        fixture.import(&format!("keycloak --export {path}")).await?.assert_aborted("x-users-0.json is not there")?;
+        fixture.import(&format!("keycloak --export {path}")).await?.assert_aborted("x-users-0.json does not exist")?;
     }
     assert!(fixture.list_user_names().await?.is_empty() && fixture.get_json("/clients/app").await.is_err());
     fixture.cluster.finish().await
@@ -114,7 +124,10 @@ async fn keycloak_totp_secrets_in_both_encodings_and_passkeys_keep_working() -> 
     key.user_handle = id(9).into_bytes();
     let data = json!({ "credentialId": BASE64_STANDARD.encode(&key.id), "credentialPublicKey": BASE64_URL_SAFE_NO_PAD.encode(key.cose_key()) });
     let credentials = [export::pbkdf2_credential("pbkdf2", 20_000)?, export::credential("webauthn", &json!({}), &data)];
-    fixture.write_file("export/x-users-3.json", json!({ "users": [export::user(9, "keyed", &credentials)] }).to_string())?;
+    fixture.write_file(
+        "export/x-users-3.json",
+        json!({ "users": [export::user(9, "keyed", &credentials)] }).to_string(),
+    )?;
     fixture.import(IMPORT_ARGS).await?;
     for name in ["plain", "encoded"] {
         fixture.sign_in_with_totp(name, "KRUGS4ZANFZSAYJAONSWKZBAMZXXEIDU").await?;
@@ -126,7 +139,10 @@ async fn keycloak_totp_secrets_in_both_encodings_and_passkeys_keep_working() -> 
     let page = browser.open(&fixture.probe.authorization_url("openid", &[])).await?;
     let page = browser.log_in(page, "keyed", PASSWORD).await?;
     let html = &page.response()?.body;
-    let form = woad_tests::parse_forms(html).into_iter().find(|form| !form.has_field("code")).context("no form for a passkey")?;
+    let form = woad_tests::parse_forms(html)
+        .into_iter()
+        .find(|form| !form.has_field("code"))
+        .context("no form for a passkey")?;
     let form = key.respond_to_page(html).iter().fold(form, |form, (name, value)| form.with(name, value));
     let page = browser.submit(&form).await?;
     fixture.finish_sign_in((browser, page)).await?;

@@ -52,7 +52,10 @@ pub(crate) fn user(number: u8, name: &str, credentials: &[Value]) -> Value {
 fn users() -> Result<[Vec<Value>; 3]> {
     let parameters =
         json!({ "type": ["id"], "version": ["1.3"], "memory": ["7168"], "parallelism": ["1"], "hashLength": ["32"] });
-    let argon2 = password_credential(ARGON2_HASH, &json!({ "algorithm": "argon2", "hashIterations": 5, "additionalParameters": parameters }));
+    let argon2 = password_credential(
+        ARGON2_HASH,
+        &json!({ "algorithm": "argon2", "hashIterations": 5, "additionalParameters": parameters }),
+    );
     let (cheap, mut mira) = (pbkdf2_credential("pbkdf2-sha256", 27_500)?, user(1, "mira", &[argon2]));
     mira["groups"] = json!(["/staff/ops"]);
     mira["attributes"] = json!({ "room": ["12"] });
@@ -68,8 +71,11 @@ fn users() -> Result<[Vec<Value>; 3]> {
         with_app(5, "encoded", "KRUGS4ZANFZSAYJAONSWKZBAMZXXEIDU", 6, Some("BASE32")),
         with_app(6, "eight", "This is a seed for t", 8, None),
     ];
-    let expensive =
-        user(7, "dear", &[password_credential(ARGON2_HASH, &json!({ "algorithm": "pbkdf2-sha512", "hashIterations": 5_000_000 }))]);
+    let expensive = user(
+        7,
+        "dear",
+        &[password_credential(ARGON2_HASH, &json!({ "algorithm": "pbkdf2-sha512", "hashIterations": 5_000_000 }))],
+    );
     let service =
         json!({ "id": id(8), "username": "service-account-app", "enabled": true, "serviceAccountClientId": "app" });
     Ok([vec![mira, user(2, "bert", std::slice::from_ref(&cheap)), locked], apps, vec![expensive, service]])
@@ -116,7 +122,10 @@ pub(crate) fn write(fixture: &Fixture) -> Result<()> {
     fixture.write_file("export/x-realm.json", realm()?.to_string())?;
     fixture.write_file("export/master-realm.json", json!({ "realm": "master" }).to_string())?;
     for (number, users) in users()?.iter().enumerate() {
-        fixture.write_file(&format!("export/x-users-{number}.json"), json!({ "realm": "x", "users": users }).to_string())?;
+        fixture.write_file(
+            &format!("export/x-users-{number}.json"),
+            json!({ "realm": "x", "users": users }).to_string(),
+        )?;
     }
     Ok(())
 }

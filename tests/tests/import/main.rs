@@ -2,14 +2,14 @@
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
+mod compare;
 mod files;
+mod fixture;
 mod guide;
 mod indigo;
 mod indigo_pitfalls;
 mod interrupted;
 mod keycloak;
 mod keycloak_export;
-mod compare;
 mod scim;
 mod voms;
-mod fixture;

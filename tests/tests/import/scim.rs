@@ -9,7 +9,8 @@ use crate::fixture::Fixture;
 #[tokio::test]
 async fn running_server_is_read_page_by_page() -> Result<()> {
     let (old, fixture) = tokio::try_join!(Fixture::new(1), Fixture::new_secondary())?;
-    let scim = ScimClient::connect(old.endpoint(), &ScimClient::register_client(old.admin(), &old.realm).await?).await?;
+    let scim =
+        ScimClient::connect(old.endpoint(), &ScimClient::register_client(old.admin(), &old.realm).await?).await?;
     for name in ["a", "b", "c", "d", "e"] {
         old.call(
             "POST",
@@ -25,7 +26,7 @@ async fn running_server_is_read_page_by_page() -> Result<()> {
     fixture.write_file("ca.pem", old.cluster.ca.pem())?;
     let import = format!("scim --from {}/scim --bearer-file token --server-ca-file ca.pem --page-size 2", old.origin());
     fixture.write_file("token", "none")?;
-    fixture.import(&import).await?.assert_aborted("answers 401")?;
+    fixture.import(&import).await?.assert_aborted("returned 401")?;
     fixture.write_file("token", scim.token())?;
     fixture.cluster.register_secret(scim.token());
     let report = fixture.import(&import).await?;
@@ -34,7 +35,10 @@ async fn running_server_is_read_page_by_page() -> Result<()> {
         let (original, imported) = (old.get_user(name).await?, fixture.get_user(name).await?);
         assert_eq!(["id", "active"].map(|field| &original[field]), ["id", "active"].map(|field| &imported[field]));
     }
-    assert_eq!([fixture.list_user_names().await?, fixture.list_group_names("a").await?], ["a b c d e", "cms cms/analysis"]);
+    assert_eq!(
+        [fixture.list_user_names().await?, fixture.list_group_names("a").await?],
+        ["a b c d e", "cms cms/analysis"]
+    );
 
     fixture.call("DELETE", "/users/name:b", &Value::Null).await?;
     old.call("POST", "/users", &json!({ "user_name": "f" })).await?;

@@ -12,9 +12,9 @@ use rcgen::{
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
 use tokio::process::Command;
-use woad_tests::{Cluster, MariaDb, ClusterSetup, TestVo, eventually, free_address, skip_test, tools};
+use woad_tests::{Cluster, ClusterSetup, MariaDb, TestVo, eventually, free_address, skip_test, tools};
 
-use crate::fixture::{ImportReport, Fixture, start_database, pluck, as_text};
+use crate::fixture::{Fixture, ImportReport, as_text, pluck, start_database};
 
 const IMPORT_ARGS: &str = "voms --dump voms.sql --zone Europe/Rome --user-name-attribute nickname";
 const SQL_FILES: [&str; 2] = ["voms-tables.sql", "voms-site.sql"];
@@ -54,12 +54,15 @@ impl VoFixture {
         let (pki, port, mut params) = (TestVo::new()?, free_address()?.port(), certificate_params("New CA"));
         (params.is_ca, params.key_usages) =
             (IsCa::Ca(BasicConstraints::Unconstrained), vec![KeyUsagePurpose::KeyCertSign]);
-        let (second_ca, file) =
-            (CertifiedIssuer::self_signed(params, KeyPair::generate()?)?, pki.ca_dir().join("new"));
+        let (second_ca, file) = (CertifiedIssuer::self_signed(params, KeyPair::generate()?)?, pki.ca_dir().join("new"));
         fs::write(&file, second_ca.pem())?;
         let hash = tools::run_line(&format!("openssl x509 -noout -hash -in {}", file.display()))?;
         fs::rename(file, pki.ca_dir().join(format!("{}.0", hash.trim())))?;
-        let cluster = Cluster::start_with_config(ClusterSetup { nodes: 1, ..ClusterSetup::default() }, &pki.config_sections(port)).await?;
+        let cluster = Cluster::start_with_config(
+            ClusterSetup { nodes: 1, ..ClusterSetup::default() },
+            &pki.config_sections(port),
+        )
+        .await?;
         let fixture = Fixture::from_cluster(cluster, "").await?;
         let report = import(&fixture, &old_database, "").await?;
         pki.create_vo(fixture.admin(), &fixture.realm).await?;
@@ -108,7 +111,10 @@ impl VoFixture {
 
     async fn assert_denied(&self, name: &str, reason: &str) -> Result<()> {
         let text_output = self.create_proxy(Some(name), "test.vo").await?;
-        anyhow::ensure!(text_output.as_ref().is_err_and(|text_output| text_output.contains(reason)), "{name}: {text_output:?}");
+        anyhow::ensure!(
+            text_output.as_ref().is_err_and(|text_output| text_output.contains(reason)),
+            "{name}: {text_output:?}"
+        );
         Ok(())
     }
 }
@@ -143,15 +149,20 @@ async fn users_locked_out_of_voms_stay_locked_out() -> Result<()> {
 #[tokio::test]
 async fn subject_is_valid_with_both_cas_and_a_shared_subject_matches_no_user() -> Result<()> {
     let Some(vo) = VoFixture::imported().await? else { return Ok(()) };
-    assert_eq!(vo.fetch_attributes(Some("Alice Example"), "test.vo").await?, vo.fetch_attributes(None, "test.vo").await?);
+    assert_eq!(
+        vo.fetch_attributes(Some("Alice Example"), "test.vo").await?,
+        vo.fetch_attributes(None, "test.vo").await?
+    );
     vo.assert_denied("Twin", "unknown to this VO").await?;
-    vo.report.assert_line("not carried", &["CN=Twin", "two people have this certificate"])?;
+    vo.report.assert_line("not carried", &["CN=Twin", "two users have this certificate"])?;
     vo.fixture.cluster.finish().await
 }
 
 #[tokio::test]
 async fn users_are_matched_by_certificate_and_never_by_email() -> Result<()> {
-    let (Some(old_database), fixture) = tokio::try_join!(start_database(&SQL_FILES), Fixture::new(3))? else { return Ok(()) };
+    let (Some(old_database), fixture) = tokio::try_join!(start_database(&SQL_FILES), Fixture::new(3))? else {
+        return Ok(());
+    };
     let certificate = |name| json!([{ "subject": format!("CN={name},O=Test Grid,C=IT"), "issuer": "CN=Test Grid CA,O=Test Grid,C=IT" }]);
     let mira = json!({ "user_name": "mira", "emails": [{ "value": "mira@example.org" }], "certificates": certificate("Mira") });
     fixture.call("POST", "/users", &mira).await?;
@@ -162,7 +173,10 @@ async fn users_are_matched_by_certificate_and_never_by_email() -> Result<()> {
     report.assert_line("altered", &["Bert Other", "address"])?;
     assert_eq!(fixture.list_user_names().await?, "amueller mira voms.2 voms.3 voms.4 voms.5");
     for (name, common_name) in [("mira", "Mira"), ("voms.2", "Bert")] {
-        assert_eq!(pluck(&fixture.get_user(name).await?["certificates"], "subject"), [format!("CN={common_name},O=Test Grid,C=IT")]);
+        assert_eq!(
+            pluck(&fixture.get_user(name).await?["certificates"], "subject"),
+            [format!("CN={common_name},O=Test Grid,C=IT")]
+        );
     }
     assert_eq!([fixture.list_group_names("mira").await?, fixture.list_group_names("voms.2").await?], ["", "test.vo"]);
     assert!(fixture.list_group_names("amueller").await?.contains("test.vo/analysis"));

@@ -44,7 +44,8 @@ async fn create_client(node: &NodeEndpoints, realm: &Realm, id: &str) -> Result<
 impl LoadGenerator {
     /// Starts `tasks_per_node` tasks for every node.
     pub(crate) fn start(nodes: &[NodeEndpoints], realm: &Realm, client: &Client, tasks_per_node: usize) -> Self {
-        let (mut tasks, stop, results) = (JoinSet::new(), CancellationToken::new(), Arc::<Mutex<LoadResults>>::default());
+        let (mut tasks, stop, results) =
+            (JoinSet::new(), CancellationToken::new(), Arc::<Mutex<LoadResults>>::default());
         for task in 0..nodes.len() * tasks_per_node {
             let mut nodes = nodes.to_vec();
             let first = task % nodes.len();
@@ -62,7 +63,11 @@ impl LoadGenerator {
                     let is_write = number % 2 == 0;
                     let mut errors = Vec::new();
                     for node in nodes.iter().take(2) {
-                        let result = if is_write { create_client(node, &realm, &id).await } else { request_token(node, &client).await };
+                        let result = if is_write {
+                            create_client(node, &realm, &id).await
+                        } else {
+                            request_token(node, &client).await
+                        };
                         match result {
                             Ok(()) => break,
                             Err(error) => errors.push(format!("{error:#}")),

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context as _, Result, ensure};
-use woad_tests::program;
+use woad_tests::find_program;
 
 /// Returns the directory of the packages built from the binaries under test.
 pub(crate) fn packages_dir() -> Result<PathBuf> {

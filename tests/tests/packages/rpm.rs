@@ -31,7 +31,9 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
     host.run(&format!("{RPM} -i /srv/woad.rpm"))?;
     let state = host.output("systemctl is-enabled woad || true; systemctl is-active woad || true")?;
     ensure!(state.stdout == b"disabled\ninactive\n", "an installed package runs: {state:?}");
-    host.run(&format!("woadctl setup --first --name {SERVICE_HOST_NAME} --certificate /root/server.pem --key /root/server.key"))?;
+    host.run(&format!(
+        "woadctl setup --first --name {SERVICE_HOST_NAME} --certificate /root/server.pem --key /root/server.key"
+    ))?;
     let pid_command = "systemctl show --property MainPID --value woad";
     let before = host.run(pid_command)?;
     host.run(&format!("{RPM} -U --replacepkgs --replacefiles /srv/woad.rpm"))?;

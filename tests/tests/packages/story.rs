@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::hosts::{SystemdHost, HostNetwork, SERVICE_HOST_NAME};
-use woad_tests::{AdminClient, TestApplication, Browser, Client, ClientType, PASSWORD, TestUser, Realm, eventually};
+use woad_tests::hosts::{HostNetwork, SERVICE_HOST_NAME, SystemdHost};
+use woad_tests::{AdminClient, Browser, Client, ClientType, PASSWORD, Realm, TestApplication, TestUser, eventually};
 
 use crate::load::{LoadGenerator, NodeEndpoints};
 use crate::package_files::{build_newer_package, find_package};
@@ -111,7 +111,8 @@ async fn replace_host(hosts: &mut HostNetwork) -> Result<()> {
 async fn wait_until_healthy(admin: &AdminClient) -> Result<()> {
     let waiting = eventually("the cluster is healthy", Duration::from_secs(60), async || {
         let status = admin.get_json("/v1/cluster").await.ok()?;
-        (json_at(&status, "/health/condition") == "healthy" && json_at(&status, "/members").as_array()?.len() == 3).then_some(())
+        (json_at(&status, "/health/condition") == "healthy" && json_at(&status, "/members").as_array()?.len() == 3)
+            .then_some(())
     });
     waiting.await.map(drop)
 }
@@ -178,10 +179,12 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
 
     let realm = Realm { id: "example".to_owned(), issuer: format!("https://{SERVICE_HOST_NAME}") };
     let admin = hosts.host(1)?.admin();
-    let created = admin.post("/v1/realms/example/clients", &Realm::client_body("job")).await?.expect_status(201)?.json()?;
+    let created =
+        admin.post("/v1/realms/example/clients", &Realm::client_body("job")).await?.expect_status(201)?.json()?;
     let secret = json_at(&created, "/client_secret").as_str().context("no secret")?.to_owned();
     let client = Client { id: "job".to_owned(), secret };
-    let nodes: Result<Vec<NodeEndpoints>> = (1..=3).map(|host| Ok((hosts.endpoint(host)?, hosts.host(host)?.admin()))).collect();
+    let nodes: Result<Vec<NodeEndpoints>> =
+        (1..=3).map(|host| Ok((hosts.endpoint(host)?, hosts.host(host)?.admin()))).collect();
     let load = LoadGenerator::start(&nodes?, &realm, &client, 2);
 
     // Unattended upgrades reach all hosts at the same time.

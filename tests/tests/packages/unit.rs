@@ -29,7 +29,7 @@ async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
         if dir.starts_with("/srv") {
             ensure!(output.status.success(), "{dir}: {message}");
         } else {
-            let remedy = message.contains("systemctl edit woad") || message.contains("name another folder");
+            let remedy = message.contains("systemctl edit woad") || message.contains("use another directory");
             ensure!(!output.status.success() && remedy, "{dir}: {message}");
         }
     }

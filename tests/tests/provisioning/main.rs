@@ -2,7 +2,7 @@
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
+mod fixture;
 mod indigo;
 mod schemathesis;
 mod scim2;
-mod fixture;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use http::Method;
 use serde_json::Value;
-use woad_tests::{ExternalProgram, ScimClient, skip_test, find_python, quick_or_full};
+use woad_tests::{ExternalProgram, ScimClient, find_python, quick_or_full, skip_test};
 
 use crate::fixture::Fixture;
 
@@ -46,8 +46,12 @@ impl Fixture {
 /// Writes the Schemathesis configuration: the IDs of a user and a group, so that not every request addresses a missing
 /// resource, and the phases to skip.
 async fn write_config(fixture: &Fixture) -> Result<()> {
-    let created =
-        fixture.scim.send(Method::POST, "/Users", Some(&ScimClient::user_body("somebody"))).await?.expect_status(201)?.json()?;
+    let created = fixture
+        .scim
+        .send(Method::POST, "/Users", Some(&ScimClient::user_body("somebody")))
+        .await?
+        .expect_status(201)?
+        .json()?;
     let user = created.get("id").and_then(Value::as_str).context("no id")?;
     let group = fixture.scim.create_group("somewhere").await?;
     let mut lines: BTreeMap<String, String> = BTreeMap::new();

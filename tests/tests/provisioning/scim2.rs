@@ -1,7 +1,7 @@
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
-use woad_tests::{skip_test, find_python};
+use woad_tests::{find_python, skip_test};
 
 use crate::fixture::Fixture;
 
@@ -25,8 +25,9 @@ async fn scim2_test_passes_completely_on_a_follower() -> Result<()> {
     // A successful exit status means that every check passed and none was skipped.
     let output = scim2.output(PATIENCE).await?;
     let passed = output.lines().filter(|line| line.starts_with("SUCCESS")).count();
-    let problems =
-        output.lines().filter(|line| ["ERROR", "SKIPPED", "CRITICAL", "DEVIATION"].iter().any(|prefix| line.starts_with(prefix)));
+    let problems = output
+        .lines()
+        .filter(|line| ["ERROR", "SKIPPED", "CRITICAL", "DEVIATION"].iter().any(|prefix| line.starts_with(prefix)));
     let problems: Vec<&str> = problems.collect();
     ensure!(problems.is_empty(), "{problems:?}");
     ensure!(passed >= MIN_CHECKS, "only {passed} checks:\n{output}");

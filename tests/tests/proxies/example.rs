@@ -23,10 +23,12 @@ pub(crate) struct ProxyExample {
     pub(crate) passthrough: bool,
 }
 
-pub(crate) const NGINX: ProxyExample = ProxyExample { file: "nginx.conf", program: "/usr/sbin/nginx", passthrough: false };
+pub(crate) const NGINX: ProxyExample =
+    ProxyExample { file: "nginx.conf", program: "/usr/sbin/nginx", passthrough: false };
 pub(crate) const NGINX_PASSTHROUGH: ProxyExample =
     ProxyExample { file: "nginx-passthrough.conf", program: "/usr/sbin/nginx", passthrough: true };
-pub(crate) const HAPROXY: ProxyExample = ProxyExample { file: "haproxy.cfg", program: "/usr/sbin/haproxy", passthrough: false };
+pub(crate) const HAPROXY: ProxyExample =
+    ProxyExample { file: "haproxy.cfg", program: "/usr/sbin/haproxy", passthrough: false };
 pub(crate) const HAPROXY_PASSTHROUGH: ProxyExample =
     ProxyExample { file: "haproxy-passthrough.cfg", program: "/usr/sbin/haproxy", passthrough: true };
 

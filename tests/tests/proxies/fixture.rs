@@ -8,11 +8,12 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::{
-    TestApplication, Browser, Cluster, HttpsEndpoint, HOST, ClientType, TestUser, Realm, NodeSpec, TokenSet, eventually, free_address,
+    Browser, ClientType, Cluster, HOST, HttpsEndpoint, NodeSpec, Realm, TestApplication, TestUser, TokenSet,
+    eventually, free_address,
 };
 
 use crate::USER_IP;
-use crate::example::{ProxyExample, Substitutions, Proxy};
+use crate::example::{Proxy, ProxyExample, Substitutions};
 use crate::lossy_link::LossyLink;
 
 const SCOPE: &str = "openid offline_access";
@@ -92,7 +93,11 @@ impl Fixture {
     }
 
     /// Signs in to an application `count` times and returns the refresh tokens.
-    pub(crate) async fn collect_refresh_tokens(&self, application: &TestApplication, count: usize) -> Result<Vec<String>> {
+    pub(crate) async fn collect_refresh_tokens(
+        &self,
+        application: &TestApplication,
+        count: usize,
+    ) -> Result<Vec<String>> {
         let mut browser = Browser::for_node(&self.https, &self.realm.issuer);
         let mut all = Vec::new();
         for _ in 0..count {
@@ -127,7 +132,9 @@ impl Fixture {
             let displayed = self.certificates.get(page).await.ok()?;
             displayed.body.contains("belongs to no account").then_some(())
         };
-        eventually("the authorities are read", CA_RELOAD_TIMEOUT, is_loaded).await.with_context(|| self.proxy.log_tail())?;
+        eventually("the authorities are read", CA_RELOAD_TIMEOUT, is_loaded)
+            .await
+            .with_context(|| self.proxy.log_tail())?;
         let link = json!({ "pem": fs::read_to_string(pki_dir().join("user.cert.pem"))? });
         let path = format!("/v1/realms/{}/users/{}/certificates", self.realm.id, self.user.id);
         self.cluster.node(0)?.admin.post(&path, &link).await?.expect_status(200)?;

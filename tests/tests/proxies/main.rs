@@ -4,16 +4,16 @@
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
 mod example;
+mod fixture;
 mod lossy_link;
 mod restart;
-mod fixture;
 
 use std::net::{IpAddr, Ipv4Addr};
 
 use anyhow::Result;
 use woad_tests::skip_test;
 
-use example::{ProxyExample, HAPROXY, HAPROXY_PASSTHROUGH, NGINX, NGINX_PASSTHROUGH};
+use example::{HAPROXY, HAPROXY_PASSTHROUGH, NGINX, NGINX_PASSTHROUGH, ProxyExample};
 use fixture::Fixture;
 
 /// The user's IP address. The proxies are at 127.0.0.1.

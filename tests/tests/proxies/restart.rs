@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use futures::future::try_join_all;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-use woad_tests::{TestApplication, HttpsEndpoint, ClientType, TokenSet, eventually, quick_or_full};
+use woad_tests::{ClientType, HttpsEndpoint, TestApplication, TokenSet, eventually, quick_or_full};
 
 use crate::fixture::Fixture;
 
@@ -88,7 +88,12 @@ pub(crate) async fn assert_lost_response_signs_no_client_out(fixture: &mut Fixtu
 }
 
 /// Registers an application and returns `count` clients of it, each with its own sign-in by the user.
-async fn create_clients(fixture: &Fixture, id: &str, kind: ClientType, count: usize) -> Result<Vec<Arc<RefreshingClient>>> {
+async fn create_clients(
+    fixture: &Fixture,
+    id: &str,
+    kind: ClientType,
+    count: usize,
+) -> Result<Vec<Arc<RefreshingClient>>> {
     let application = fixture.register_application(id, kind).await?;
     let tokens = fixture.collect_refresh_tokens(&application, count).await?;
     let client = |token| {

@@ -52,7 +52,8 @@ pub(crate) fn check_compatible(current: &Value, previous: &Value, path: &str) ->
         }
         // The provider has gained a capability.
         (Value::Bool(true), Value::Bool(false)) if path.ends_with("_supported") => {}
-        (Value::String(current), Value::String(previous)) if ADVANCING_MEMBERS.iter().any(|name| path.ends_with(name)) && current >= previous => {}
+        (Value::String(current), Value::String(previous))
+            if ADVANCING_MEMBERS.iter().any(|name| path.ends_with(name)) && current >= previous => {}
         (Value::Number(current), Value::Number(previous))
             if ADVANCING_MEMBERS.iter().any(|name| path.ends_with(name)) && current.as_u64() >= previous.as_u64() => {}
         _ if current == previous => {}
@@ -70,7 +71,8 @@ mod tests {
     #[test]
     fn additions_pass_and_removals_are_reported() {
         let previous = json!({"a": [{"id": 1, "x": "y"}, {"id": 2}], "b": 1});
-        check_compatible(&json!({"a": [{"id": 2}, {"id": 1, "x": "y", "more": 1}], "b": 1, "c": 2}), &previous, "").unwrap();
+        check_compatible(&json!({"a": [{"id": 2}, {"id": 1, "x": "y", "more": 1}], "b": 1, "c": 2}), &previous, "")
+            .unwrap();
         let error_for = |current| check_compatible(&current, &previous, "").unwrap_err().to_string();
         assert_eq!(error_for(json!({"a": [{"id": 1, "x": "z"}, {"id": 2}], "b": 1})), r#"/a/0/x was "y" and is "z""#);
         assert_eq!(error_for(json!({"a": [{"id": 1, "x": "y"}], "b": 1})), r#"/a/1 is gone: {"id":2}"#);
@@ -82,7 +84,9 @@ mod tests {
     #[test]
     fn last_used_dates_may_advance_but_not_go_back() {
         let (previous, current) = (json!({"last_used": "2026-12-22"}), json!({"last_used": "2027-01-03"}));
-        assert!(check_compatible(&current, &previous, "").is_ok() && check_compatible(&previous, &current, "").is_err());
+        assert!(
+            check_compatible(&current, &previous, "").is_ok() && check_compatible(&previous, &current, "").is_err()
+        );
     }
 
     #[test]
@@ -94,7 +98,10 @@ mod tests {
         let error_for = |current, previous, path| check_compatible(current, previous, path).unwrap_err().to_string();
         assert_eq!(error_for(&current, &previous, response_path), format!("{response_path}/items/enum is gone"));
         let stricter = json!({"items": previous["items"], "required": ["items", "name"]});
-        assert_eq!(error_for(&stricter, &previous, request_path), format!("{request_path}/required has \"name\", which was optional"));
+        assert_eq!(
+            error_for(&stricter, &previous, request_path),
+            format!("{request_path}/required has \"name\", which was optional")
+        );
         check_compatible(&stricter, &previous, response_path).unwrap();
     }
 }

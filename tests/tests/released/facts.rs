@@ -5,7 +5,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
-use woad_tests::{TestApplication, Browser, Client, HttpsEndpoint, ClientType, Node, TestUser};
+use woad_tests::{Browser, Client, ClientType, HttpsEndpoint, Node, TestApplication, TestUser};
 
 use crate::compatibility::check_compatible;
 use crate::{read_json, read_text, woadctl};
@@ -39,7 +39,11 @@ impl ReleaseFacts {
     }
 
     pub(crate) fn application(&self) -> Result<TestApplication> {
-        Ok(TestApplication::from_client(self.client("webapp")?, &self.get_string("/redirect_uri")?, ClientType::Confidential))
+        Ok(TestApplication::from_client(
+            self.client("webapp")?,
+            &self.get_string("/redirect_uri")?,
+            ClientType::Confidential,
+        ))
     }
 
     pub(crate) fn user(&self, user_name: &str) -> Result<TestUser> {
@@ -85,23 +89,37 @@ impl ReleaseFacts {
         }
         if let Ok(registered) = self.get_string("/registered_client/client_id") {
             let token = self.get_string("/registered_client/registration_access_token")?;
-            target.get_with_bearer(&format!("/iam/api/client-registration/{registered}"), &token).await?.expect_status(200)?;
+            target
+                .get_with_bearer(&format!("/iam/api/client-registration/{registered}"), &token)
+                .await?
+                .expect_status(200)?;
         }
         Ok(())
     }
 
     /// Checks that all records match the release's own responses. Dynamically registered clients exist only on [the day
     /// of the recording](Self::recording_day_offset).
-    pub(crate) async fn check_records(&self, node: &Node, target: &HttpsEndpoint, is_recording_day: bool) -> Result<()> {
+    pub(crate) async fn check_records(
+        &self,
+        node: &Node,
+        target: &HttpsEndpoint,
+        is_recording_day: bool,
+    ) -> Result<()> {
         let (release, realm) = (self.release, self.get_string("/realm")?);
         let lines =
             |text: &str| -> Result<Vec<Value>> { text.lines().map(|line| Ok(serde_json::from_str(line)?)).collect() };
         let exported = lines(&woadctl(node, &["export", "--realm", &realm, "--file", "-"])?)?;
-        check_compatible(&Value::Array(exported), &Value::Array(lines(&read_text(release, "export.jsonl")?)?), "export")?;
+        check_compatible(
+            &Value::Array(exported),
+            &Value::Array(lines(&read_text(release, "export.jsonl")?)?),
+            "export",
+        )?;
         for (file, path) in RECORDED_RESPONSES {
             // Release 0.1 recorded fewer responses.
             let Ok(mut recorded) = read_json(release, file) else { continue };
-            if let Some(clients) = recorded.get_mut("clients").and_then(Value::as_array_mut).filter(|_| !is_recording_day) {
+            if let Some(clients) =
+                recorded.get_mut("clients").and_then(Value::as_array_mut).filter(|_| !is_recording_day)
+            {
                 clients.retain(|client| client.get("dynamically_registered") != Some(&Value::Bool(true)));
             }
             check_compatible(&node.admin.get_json(&format!("/v1/realms/{realm}{path}")).await?, &recorded, file)?;

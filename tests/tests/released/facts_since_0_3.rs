@@ -8,14 +8,19 @@ use serde_json::{Value, json};
 use woad_test_authenticator::AuthenticatorApp;
 use woad_tests::{Browser, HttpsEndpoint, Node};
 
-use crate::facts::ReleaseFacts;
 use crate::compatibility::check_compatible;
-use crate::{SINCE_0_3, release_dir, read_text, woadctl};
+use crate::facts::ReleaseFacts;
+use crate::{SINCE_0_3, read_text, release_dir, woadctl};
 
 impl ReleaseFacts {
     /// Runs all these checks, on [the day of the recording](Self::recording_day_offset). `clock_offset` is the offset of the node's
     /// clock.
-    pub(crate) async fn check_0_3_features(&self, node: &Node, endpoint: &HttpsEndpoint, clock_offset: i64) -> Result<()> {
+    pub(crate) async fn check_0_3_features(
+        &self,
+        node: &Node,
+        endpoint: &HttpsEndpoint,
+        clock_offset: i64,
+    ) -> Result<()> {
         if !SINCE_0_3.contains(&self.release) {
             return Ok(());
         }
@@ -27,7 +32,8 @@ impl ReleaseFacts {
         let certificate = recorded.split("X509Certificate>").nth(1).context("no certificate")?;
         ensure!(metadata.contains(certificate), "the SAML key has changed: {metadata}");
         let file = release_dir(self.release).join("realm.yaml");
-        let applied = woadctl(node, &["config", "apply", &self.get_string("/realm")?, "--file", &file.to_string_lossy()])?;
+        let applied =
+            woadctl(node, &["config", "apply", &self.get_string("/realm")?, "--file", &file.to_string_lossy()])?;
         ensure!(applied == "nothing to change\n", "{applied}");
         Ok(())
     }
@@ -66,7 +72,8 @@ impl ReleaseFacts {
                 "action": { "name": expected["action"] },
                 "resource": { "type": "file", "id": "1" },
             });
-            let request = endpoint.request(http::Method::POST, "/access/v1/evaluation").bearer_auth(&token).json(&evaluation);
+            let request =
+                endpoint.request(http::Method::POST, "/access/v1/evaluation").bearer_auth(&token).json(&evaluation);
             let response = endpoint.send(request).await?.expect_status(200)?.json()?;
             ensure!(response["decision"] == expected["decision"], "{expected}: {response}");
         }

@@ -9,7 +9,10 @@ use http::Method;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-use woad_tests::{HttpResponse, TestApplication, Browser, Client, Cluster, HttpsEndpoint, ClientType, TestUser, Realm, ScimClient, TokenSet};
+use woad_tests::{
+    Browser, Client, ClientType, Cluster, HttpResponse, HttpsEndpoint, Realm, ScimClient, TestApplication, TestUser,
+    TokenSet,
+};
 
 /// The pause between two requests of a caller.
 const PAUSE: Duration = Duration::from_millis(20);
@@ -106,9 +109,17 @@ impl LoadCaller {
         let token = TokenSet::from_response(self.send_with_retry(number, issue).await?)?.access;
         let text = token.as_str();
         let introspect = |endpoint: HttpsEndpoint| async move { endpoint.introspect(client, text).await };
-        ensure!(self.send_with_retry(number + 1, introspect).await?.active() == Some(true), "a new token is not active");
-        self.send_with_retry(number, |endpoint: HttpsEndpoint| async move { endpoint.revoke(client, text).await }).await?.expect_status(200)?;
-        ensure!(self.send_with_retry(number + 2, introspect).await?.active() == Some(false), "a revoked token is active");
+        ensure!(
+            self.send_with_retry(number + 1, introspect).await?.active() == Some(true),
+            "a new token is not active"
+        );
+        self.send_with_retry(number, |endpoint: HttpsEndpoint| async move { endpoint.revoke(client, text).await })
+            .await?
+            .expect_status(200)?;
+        ensure!(
+            self.send_with_retry(number + 2, introspect).await?.active() == Some(false),
+            "a revoked token is active"
+        );
         self.lock_results().revoked.push(token);
         Ok(())
     }
@@ -194,7 +205,10 @@ impl LoadGenerator {
         let results = std::mem::take(&mut *self.caller.lock_results());
         for (number, id) in results.users.iter().enumerate() {
             let scim = self.caller.scim.with_endpoint(self.caller.endpoint(number)?);
-            scim.send(Method::GET, &format!("/Users/{id}"), None).await?.expect_status(200).context("a person is lost")?;
+            scim.send(Method::GET, &format!("/Users/{id}"), None)
+                .await?
+                .expect_status(200)
+                .context("a person is lost")?;
         }
         for (number, token) in results.revoked.iter().enumerate() {
             let response = self.caller.endpoint(number)?.introspect(&self.caller.client, token).await?;

@@ -3,12 +3,12 @@
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
-mod openapi;
+mod compatibility;
 mod facts;
 mod facts_since_0_3;
-mod compatibility;
 mod load;
 mod mixed_versions;
+mod openapi;
 mod rolling_upgrade;
 mod stored_data;
 mod surface;
@@ -18,7 +18,7 @@ use std::process::Command;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
-use woad_tests::{Node, program};
+use woad_tests::{Node, find_program};
 
 /// The commits of the releases that have a directory: 0.1, 0.2 and 0.3.
 const RELEASES: [&str; 3] = ["bcc1b0a", "154930f", "53611cb1"];

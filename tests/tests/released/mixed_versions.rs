@@ -4,7 +4,7 @@
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use woad_tests::{Client, Cluster, TestUser, Realm, NodeSpec};
+use woad_tests::{Client, Cluster, NodeSpec, Realm, TestUser};
 
 use crate::last_release_binary;
 
@@ -47,7 +47,8 @@ async fn old_node_and_two_new_ones_form_a_cluster_until_the_upgrade_is_finalised
     let old = last_release_binary()?;
     let first = NodeSpec { program: Some(old.clone()), ..NodeSpec::loopback()? };
     let dir = TempDir::with_prefix("woad-mixed-")?;
-    let mut cluster = Cluster::start_from_specs(vec![first, NodeSpec::loopback()?, NodeSpec::loopback()?], 3, dir.path()).await?;
+    let mut cluster =
+        Cluster::start_from_specs(vec![first, NodeSpec::loopback()?, NodeSpec::loopback()?], 3, dir.path()).await?;
     let realm = cluster.create_realm(0, json!({})).await?;
     let client = cluster.create_client(0, &realm, "job").await?;
     transfer_leadership(&cluster, 0).await?;

@@ -37,7 +37,8 @@ fn inline_refs<'a>(part: &'a Value, document: &'a Value, ancestors: &mut Vec<&'a
                 }
                 let target = name.strip_prefix('#').and_then(|target| document.pointer(target));
                 ancestors.push(name);
-                let inlined = inline_refs(target.with_context(|| format!("{name} leads nowhere"))?, document, ancestors);
+                let inlined =
+                    inline_refs(target.with_context(|| format!("{name} leads nowhere"))?, document, ancestors);
                 ancestors.pop();
                 return inlined;
             }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 use tempfile::TempDir;
-use woad_tests::{Cluster, LeaderOrder, NodeSpec, eventually, rolling_upgrade, program};
+use woad_tests::{Cluster, LeaderOrder, NodeSpec, eventually, find_program, run_rolling_upgrade};
 
 use crate::load::LoadGenerator;
 use crate::{last_release_binary, woadctl};

@@ -7,7 +7,7 @@ use std::process::Command;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use tempfile::TempDir;
-use woad_tests::{Cluster, HttpsEndpoint, FakeClock, Node, NodeSpec, skip_test};
+use woad_tests::{Cluster, FakeClock, HttpsEndpoint, Node, NodeSpec, skip_test};
 
 use crate::facts::ReleaseFacts;
 use crate::{RELEASES, release_dir, woadctl};

@@ -7,9 +7,9 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use woad_tests::Cluster;
 
-use crate::openapi::{inlined_paths, schema_properties};
 use crate::compatibility::check_compatible;
-use crate::{RELEASES, SINCE_0_3, release_dir, run_program, read_text};
+use crate::openapi::{inlined_paths, schema_properties};
+use crate::{RELEASES, SINCE_0_3, read_text, release_dir, run_program};
 
 /// Deliberate changes that correct a release's mistakes. Each entry has the release's file (such as
 /// `154930f/surface/operators-openapi.json`), the text in it, and the text that it should have had.
@@ -49,7 +49,9 @@ fn released_commands_and_options_still_exist() -> Result<()> {
                 continue;
             }
             let option = line.split_whitespace().next().unwrap_or_default();
-            let is_listed = help.split(|character: char| character.is_whitespace() || character == ',' || character == '=').any(|word| word == option);
+            let is_listed = help
+                .split(|character: char| character.is_whitespace() || character == ',' || character == '=')
+                .any(|word| word == option);
             // An option that the help no longer lists must still be accepted. The dummy value may be invalid.
             let value = line.contains('<').then_some("x");
             let hidden = [words.as_slice(), &[option], value.as_slice(), &["--help"]].concat();
@@ -138,7 +140,12 @@ async fn openapi_documents_are_backward_compatible() -> Result<()> {
             let previous = read_corrected(release, file)?;
             check_compatible(&inlined_paths(&current)?, &inlined_paths(&previous)?, path).context(release)?;
             if SINCE_0_3.contains(&release) {
-                check_compatible(&schema_properties(&current)?, &schema_properties(&previous)?, &format!("{path}/components/schemas")).context(release)?;
+                check_compatible(
+                    &schema_properties(&current)?,
+                    &schema_properties(&previous)?,
+                    &format!("{path}/components/schemas"),
+                )
+                .context(release)?;
             }
         }
     }

@@ -1,7 +1,7 @@
 //! Tests backups with a wall clock that ran ahead for a while and was then corrected.
 
 use anyhow::{Result, ensure};
-use woad_tests::{Cluster, FakeClock, ClusterSetup, skip_test};
+use woad_tests::{Cluster, ClusterSetup, FakeClock, skip_test};
 
 use crate::operator::{self, wait_for_new_backup, woadctl_ok};
 

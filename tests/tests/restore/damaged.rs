@@ -9,9 +9,11 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
-use woad_tests::{TestApplication, Browser, Cluster, ClientType, Node, TestUser, Realm, ClusterSetup, read_dir_contents, eventually};
+use woad_tests::{
+    Browser, ClientType, Cluster, ClusterSetup, Node, Realm, TestApplication, TestUser, eventually, read_dir_contents,
+};
 
-use crate::operator::{self, wait_until_saved, wait_for_new_backup, woadctl_ok, restore, combined_output, woadctl};
+use crate::operator::{self, combined_output, restore, wait_for_new_backup, wait_until_saved, woadctl, woadctl_ok};
 
 const ROTATION_TIMEOUT: Duration = Duration::from_secs(40);
 const SAVE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -56,7 +58,14 @@ struct StoppedNode<'a> {
 
 impl StoppedNode<'_> {
     /// Asserts that a restore fails with the expected message and leaves the data directory unchanged.
-    fn assert_restore_rejected(&self, case: &str, from: &Path, bundle: &Path, extra_args: &[&str], fragments: &[&str]) -> Result<()> {
+    fn assert_restore_rejected(
+        &self,
+        case: &str,
+        from: &Path,
+        bundle: &Path,
+        extra_args: &[&str],
+        fragments: &[&str],
+    ) -> Result<()> {
         let output = restore(self.node, from.to_str().context("a path in UTF-8")?, bundle, extra_args)?;
         let text = combined_output(&output);
         ensure!(!output.status.success(), "{case}: restored all the same: {text}");
@@ -74,7 +83,8 @@ fn is_segment(path: &Path) -> bool {
 
 /// Returns content that could be swapped in for this file: the same part of another backup, or another log segment.
 fn find_counterpart<'a>(all: &'a BTreeMap<PathBuf, Vec<u8>>, path: &Path) -> Result<&'a [u8]> {
-    let is_like = |other: &Path| if is_segment(path) { is_segment(other) } else { other.file_name() == path.file_name() };
+    let is_like =
+        |other: &Path| if is_segment(path) { is_segment(other) } else { other.file_name() == path.file_name() };
     let found = all.iter().find(|(other, _)| *other != path && is_like(other));
     Ok(found.with_context(|| format!("nothing like {}", path.display()))?.1)
 }
@@ -108,10 +118,10 @@ fn assert_every_damage_is_rejected(
             let fragments: &[&str] = match damage {
                 // A missing last segment cannot be distinguished from one that was never written.
                 Damage::Missing if Some(path) == last_segment => continue,
-                Damage::Missing if is_segment(path) => &["the log after entry", "is missing"],
+                Damage::Missing if is_segment(path) => &["the log is missing after entry", "is missing"],
                 // Parts carry no format version; only the manifest does.
                 Damage::NewerFormat if !is_segment(path) && part != "manifest" => continue,
-                Damage::NewerFormat => &["was made by a newer version", "format 7"],
+                Damage::NewerFormat => &["was created by a newer version", "format 7"],
                 _ if is_segment(path) => &[part],
                 // With one character changed, the manifest may name a part that does not exist.
                 Damage::Flipped if part == "manifest" => &[name],
@@ -160,7 +170,8 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     for id in ["one", "two"] {
         let before = segments();
         create_client(node, &realm, id).await?;
-        eventually("the log has another piece", SAVE_TIMEOUT, async || segments().filter(|now| Some(*now) > before)).await?;
+        eventually("the log has another piece", SAVE_TIMEOUT, async || segments().filter(|now| Some(*now) > before))
+            .await?;
         wait_until_saved(node, &[from]).await?;
     }
     // Add a second backup next to the one from before the rotation.
@@ -174,7 +185,11 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
         ensure!(output.status.success() == opens, "{}: {}", verify.join(" "), combined_output(&output));
     }
     let running = restore(node, from, &bundle, &[])?;
-    ensure!(combined_output(&running).contains("another process uses the data folder"), "{}", combined_output(&running));
+    ensure!(
+        combined_output(&running).contains("another process uses the data folder"),
+        "{}",
+        combined_output(&running)
+    );
     cluster.node_mut(0)?.terminate().await?;
 
     let node = cluster.node(0)?;
@@ -183,13 +198,14 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     let fragments = [name.as_str(), "was sealed with key"];
     stopped.assert_restore_rejected("the bundle from before the rotation", &target, &old_bundle, &[], &fragments)?;
     for (until, word) in
-        [("2999-01-01T00:00:00Z", "the last moment that can be restored"), ("2026-12-18 10:00:04", "time zone")]
+        [("2999-01-01T00:00:00Z", "the latest point that can be restored"), ("2026-12-18 10:00:04", "time zone")]
     {
         stopped.assert_restore_rejected(until, &target, &bundle, &["--until", until], &[word])?;
     }
 
     // If the newest backup is damaged, it is the operator who decides to fall back to the previous one.
-    let newest = read_dir_contents(&earlier)?.into_keys().find(|path| path.ends_with(format!("{}/state-0001", both[1])));
+    let newest =
+        read_dir_contents(&earlier)?.into_keys().find(|path| path.ends_with(format!("{}/state-0001", both[1])));
     fs::remove_file(newest.context("the newest backup's state")?)?;
     let fragments = ["state-0001 is missing", "--without", &both[1]];
     stopped.assert_restore_rejected("the newest is damaged", &earlier, &bundle, &[], &fragments)?;

@@ -41,7 +41,8 @@ async fn create_user(scim: &ScimClient, user_name: String) -> Result<CreatedUser
 impl LoadGenerator {
     /// Starts creating `rate` users per second, spread over these nodes.
     pub(crate) fn start(scim: &ScimClient, nodes: &[HttpsEndpoint], rate: u32) -> Self {
-        let (mut tasks, stop, created) = (JoinSet::new(), CancellationToken::new(), Arc::<Mutex<Vec<CreatedUser>>>::default());
+        let (mut tasks, stop, created) =
+            (JoinSet::new(), CancellationToken::new(), Arc::<Mutex<Vec<CreatedUser>>>::default());
         let count = TASKS_PER_NODE * u32::try_from(nodes.len()).unwrap_or(1);
         for (index, node) in nodes.iter().enumerate() {
             for task in 0..TASKS_PER_NODE {

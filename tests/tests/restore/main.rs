@@ -2,15 +2,15 @@
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
-mod object_store;
 mod clocks;
 mod damaged;
-mod point_in_time;
-mod lost_quorum;
-mod operator;
-mod targets;
 #[expect(clippy::unwrap_used, reason = "as in the tests that it was written for")]
 #[path = "../../../crates/backup/tests/targets/fake_s3.rs"]
 mod fake_s3;
 mod load;
+mod lost_quorum;
+mod object_store;
+mod operator;
+mod point_in_time;
 mod repeated;
+mod targets;

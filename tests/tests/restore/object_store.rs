@@ -9,10 +9,12 @@ use anyhow::{Context as _, Result, ensure};
 use axum::http::{HeaderMap, Method, StatusCode};
 use axum::response::Response;
 use serde_json::json;
-use woad_tests::{Cluster, Node, Realm, ClusterSetup, read_dir_contents, eventually};
+use woad_tests::{Cluster, ClusterSetup, Node, Realm, eventually, read_dir_contents};
 
-use crate::operator::{MARKER_FILE, wait_until_saved, wait_for_new_backup, woadctl_ok, import_users, restore, combined_output};
-use crate::fake_s3::{Store, error};
+use crate::fake_s3::{FakeS3, error_response};
+use crate::operator::{
+    MARKER_FILE, combined_output, import_users, restore, wait_for_new_backup, wait_until_saved, woadctl_ok,
+};
 
 const TARGET: &str = "s3://woad/iam";
 /// The secret access key, which must appear only in the credentials file.
@@ -22,23 +24,23 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 /// Injected fault: the upload is cut off before its end, and what was written cannot be deleted.
 fn fail_before_manifest(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
     let is_denied = method == Method::DELETE || (method == Method::PUT && name.ends_with("/manifest"));
-    is_denied.then(|| error(StatusCode::FORBIDDEN, "AccessDenied"))
+    is_denied.then(|| error_response(StatusCode::FORBIDDEN, "AccessDenied"))
 }
 
 /// Injected fault: only the new access keys are accepted.
 fn require_new_keys(_: &Method, _: &str, headers: &HeaderMap) -> Option<Response> {
     let signed = headers.get("authorization").and_then(|value| value.to_str().ok()).unwrap_or_default();
-    (!signed.contains("Credential=second/")).then(|| error(StatusCode::FORBIDDEN, "InvalidAccessKeyId"))
+    (!signed.contains("Credential=second/")).then(|| error_response(StatusCode::FORBIDDEN, "InvalidAccessKeyId"))
 }
 
 /// Injected fault: the store is unavailable.
 #[expect(clippy::unnecessary_wraps, reason = "others answer now and then")]
 fn fail_all_requests(_: &Method, _: &str, _: &HeaderMap) -> Option<Response> {
-    Some(error(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable"))
+    Some(error_response(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable"))
 }
 
 /// Writes the access keys to the file atomically, because it may be read at any time.
-fn write_keys(file: &Path, store: &Store, id: &str) -> Result<()> {
+fn write_keys(file: &Path, store: &FakeS3, id: &str) -> Result<()> {
     let new = file.with_extension("new");
     let endpoint = format!("endpoint = http://{}", store.address);
     fs::write(&new, format!("access_key_id = {id}\nsecret_access_key = {SECRET}\n{endpoint}\n"))?;
@@ -47,7 +49,11 @@ fn write_keys(file: &Path, store: &Store, id: &str) -> Result<()> {
 }
 
 async fn create_client(node: &Node, realm: &Realm, name: &str) -> Result<()> {
-    node.admin.post(&format!("/v1/realms/{}/clients", realm.id), &Realm::client_body(name)).await?.expect_status(201).map(drop)
+    node.admin
+        .post(&format!("/v1/realms/{}/clients", realm.id), &Realm::client_body(name))
+        .await?
+        .expect_status(201)
+        .map(drop)
 }
 
 /// Waits until the node's log contains this message.
@@ -58,7 +64,7 @@ async fn wait_for_log(node: &Node, message: &str) -> Result<()> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_for_long() -> Result<()> {
     let dir = tempfile::TempDir::with_prefix("woad-bucket-")?;
-    let (store, keys) = (Store::start().await, dir.path().join("keys"));
+    let (store, keys) = (FakeS3::start().await, dir.path().join("keys"));
     write_keys(&keys, &store, "first")?;
     store.objects.lock().unwrap().insert(format!("iam/{}", MARKER_FILE.0), MARKER_FILE.1.into());
     let path = keys.to_str().context("a path in UTF-8")?;
@@ -111,9 +117,10 @@ async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_fo
 
     let bundle = dir.path().join("bundle.json");
     fs::write(&bundle, &cluster.recovery_bundle)?;
-    let inside_gap = restore(cluster.node(1)?, TARGET, &bundle, &["--credentials", path, "--until", &purged.to_string()])?;
+    let inside_gap =
+        restore(cluster.node(1)?, TARGET, &bundle, &["--credentials", path, "--until", &purged.to_string()])?;
     let text = combined_output(&inside_gap);
-    let edges = text.contains("lies in a hole") && text.contains(&format!("log entry {saved})"));
+    let edges = text.contains("is in a gap") && text.contains(&format!("log entry {saved})"));
     ensure!(!inside_gap.status.success() && edges, "{text}");
     create_client(node, &realm, "behind").await?;
     wait_until_saved(node, &target).await?;

@@ -9,7 +9,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use tokio::process::Command;
-use woad_tests::{Node, Realm, eventually, program, quick_or_full};
+use woad_tests::{Node, Realm, eventually, find_program, quick_or_full};
 
 /// Returns the timeout for a backup. A small cluster takes a second; one with 10⁵ users and concurrent writes took 20 s
 /// on two cores.
@@ -96,7 +96,8 @@ pub(crate) async fn wait_until_saved(node: &Node, target: &[&str]) -> Result<u64
     let poll = async || {
         let listing = fetch_listing(node, target).await?;
         let cluster = listing.get("cluster")?;
-        let segments = cluster.get("segments")?.as_array()?.iter().filter_map(|entry| entry.get("last_index")?.as_u64());
+        let segments =
+            cluster.get("segments")?.as_array()?.iter().filter_map(|entry| entry.get("last_index")?.as_u64());
         let backups = cluster.get("backups")?.as_array()?.iter().filter_map(|entry| entry.get("index")?.as_u64());
         segments.chain(backups).max().filter(|index| *index >= applied)
     };

@@ -10,12 +10,14 @@ use anyhow::{Context as _, Result, ensure};
 use http::Method;
 use serde_json::{Value, json};
 use woad_tests::{
-    TestApplication, Browser, Client, Cluster, ClientType, Node, PASSWORD, TestUser, Realm, ScimClient, ClusterSetup, NodeSpec, TokenSet, read_dir_contents,
-    eventually, quick_or_full,
+    Browser, Client, ClientType, Cluster, ClusterSetup, Node, NodeSpec, PASSWORD, Realm, ScimClient, TestApplication,
+    TestUser, TokenSet, eventually, quick_or_full, read_dir_contents,
 };
 
-use crate::operator::{self, wait_until_saved, wait_for_new_backup, woadctl_ok, import_users, restore, combined_output};
 use crate::load::{CreatedUser, LoadGenerator};
+use crate::operator::{
+    self, combined_output, import_users, restore, wait_for_new_backup, wait_until_saved, woadctl_ok,
+};
 
 const NEW_PASSWORD: &str = "quiet summer 82 lantern";
 /// The number of users that a broken synchronisation suspends.
@@ -143,7 +145,8 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
     println!("a backup under load after {:?}", started.elapsed());
     stream.wait_for_progress(40).await?;
     let until = now_seconds()? + 1;
-    eventually("the second is over, and one more", TIMEOUT, async || (now_seconds().ok()? > until + 1).then_some(())).await?;
+    eventually("the second is over, and one more", TIMEOUT, async || (now_seconds().ok()? > until + 1).then_some(()))
+        .await?;
 
     // The mistakes, mixed with changes that were intended.
     let node = cluster.node(0)?;
@@ -179,8 +182,14 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
 
     let started = Instant::now();
     let new_bundle = dir.path().join("new-bundle.json");
-    let args =
-        ["--until", &format_timestamp(until)?, "--new-bundle", &new_bundle.to_string_lossy(), "--leave-out", "provisioner"];
+    let args = [
+        "--until",
+        &format_timestamp(until)?,
+        "--new-bundle",
+        &new_bundle.to_string_lossy(),
+        "--leave-out",
+        "provisioner",
+    ];
     let restored = restore(cluster.node(0)?, from, &bundle, &args)?;
     ensure!(restored.status.success(), "{}", combined_output(&restored));
     println!("{}\nrestored in {:?}", combined_output(&restored), started.elapsed());
@@ -199,7 +208,8 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
 
     for node in &cluster.nodes {
         let scim = scim.with_endpoint(&node.https);
-        let group = scim.send(Method::GET, &format!("/Groups/{}", before.group), None).await?.expect_status(200)?.json()?;
+        let group =
+            scim.send(Method::GET, &format!("/Groups/{}", before.group), None).await?.expect_status(200)?.json()?;
         ensure!(group.pointer("/members/0/value") == Some(&json!(before.user.id)), "the group: {group}");
         // Changes that revoked access still apply, whenever they were made.
         for (token, active) in [(&before.tokens[0], true), (&before.tokens[1], false), (&late_token, false)] {

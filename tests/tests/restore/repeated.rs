@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::{Cluster, ClusterSetup};
 
-use crate::operator::{self, woadctl_ok, restore, combined_output};
+use crate::operator::{self, combined_output, restore, woadctl_ok};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn tokens_of_an_earlier_restore_of_the_same_backup_are_not_accepted() -> Result<()> {
@@ -36,7 +36,11 @@ async fn tokens_of_an_earlier_restore_of_the_same_backup_are_not_accepted() -> R
         }
         let restored = restore(node, target, &bundle, if is_disk_lost { &["--no-schedule"] } else { &[] })?;
         ensure!(restored.status.success(), "{}", combined_output(&restored));
-        ensure!(combined_output(&restored).contains("no schedule of backups") == is_disk_lost, "{}", combined_output(&restored));
+        ensure!(
+            combined_output(&restored).contains("no backup schedule") == is_disk_lost,
+            "{}",
+            combined_output(&restored)
+        );
         ensure!(combined_output(&restored).contains("woadctl token create join"), "{}", combined_output(&restored));
         node.start(None)?;
         node.wait_until_ready().await?;

@@ -5,9 +5,9 @@ use std::fs;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use woad_tests::{Cluster, ClusterSetup, SmallDisk, read_dir_contents, eventually};
+use woad_tests::{Cluster, ClusterSetup, SmallDisk, eventually, read_dir_contents};
 
-use crate::operator::{wait_until_saved, list_backups, woadctl_ok, combined_output, woadctl};
+use crate::operator::{combined_output, list_backups, wait_until_saved, woadctl, woadctl_ok};
 
 /// The free space to leave, in KiB: less than a backup needs.
 const FREE_KIB: u64 = 4;
@@ -34,7 +34,11 @@ async fn failures_on_a_full_disk_do_not_affect_existing_backups() -> Result<()> 
     disk.fill(FREE_KIB)?;
     for _ in 0..3 {
         let failed = woadctl(node, &create).await?;
-        ensure!(!failed.status.success() && combined_output(&failed).contains("no space is left"), "{}", combined_output(&failed));
+        ensure!(
+            !failed.status.success() && combined_output(&failed).contains("no space is left"),
+            "{}",
+            combined_output(&failed)
+        );
     }
     ensure!(read_dir_contents(target.as_ref())? == before, "a good backup was changed, or a failed run left something");
     ensure!(list_backups(node, &[target]).await.as_ref() == Some(&good), "a failed run counts");
@@ -46,7 +50,10 @@ async fn failures_on_a_full_disk_do_not_affect_existing_backups() -> Result<()> 
     woadctl_ok(node, &["backup", "prune", "--yes", "--keep", &KEEP.to_string(), "--from", target]).await?;
     let remaining = list_backups(node, &[target]).await.context("a list")?;
     let (remaining_set, good): (BTreeSet<_>, BTreeSet<_>) = (remaining.iter().collect(), good.iter().collect());
-    ensure!(remaining.len() == KEEP && remaining_set.intersection(&good).count() == KEEP - 1, "{remaining:?}, before {good:?}");
+    ensure!(
+        remaining.len() == KEEP && remaining_set.intersection(&good).count() == KEEP - 1,
+        "{remaining:?}, before {good:?}"
+    );
     for name in &remaining {
         woadctl_ok(node, &["backup", "verify", name, "--from", target]).await?;
     }

@@ -10,8 +10,8 @@ mod lost_node;
 mod lost_quorum;
 
 use anyhow::{Result, ensure};
-use woad_tests::guide::block::{CommandBlock, parse, extract_section};
-use woad_tests::guide::script::{render_for_hosts, has_required_tools};
+use woad_tests::guide::block::{CommandBlock, extract_section, parse};
+use woad_tests::guide::script::{has_required_tools, render_for_hosts};
 use woad_tests::guide::{GuideSandbox, cluster_setup_blocks, read_page};
 
 /// Runs a section of the runbook on a three-node cluster.

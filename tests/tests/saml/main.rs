@@ -8,7 +8,7 @@ mod wrapping;
 use anyhow::{Result, bail, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use woad_saml::{VerifiedAssertion, SamlError, SamlIdp, SamlKeyPairs, ReceivedMessage, LocalSp};
+use woad_saml::{LocalSp, ReceivedMessage, SamlError, SamlIdp, SamlKeyPairs, VerifiedAssertion};
 use woad_tests::saml::{self, SamlKey, SamlResponseBuilder};
 
 const SP_ENTITY_ID: &str = "https://iam.example/sp";
@@ -30,16 +30,25 @@ fn with_fixture(test: impl FnOnce(&mut Fixture) -> Result<()>) -> Result<()> {
         return woad_tests::skip_test("this needs xmlsec1");
     }
     let (idp_key, sp_key) = (SamlKey::new()?, SamlKey::new()?);
-    test(&mut Fixture { idp: build_idp(&[&idp_key])?, idp_key, decryption_keys: SamlKeyPairs::parse(&sp_key.combined_pem())?, sp_key })
+    test(&mut Fixture {
+        idp: build_idp(&[&idp_key])?,
+        idp_key,
+        decryption_keys: SamlKeyPairs::parse(&sp_key.combined_pem())?,
+        sp_key,
+    })
 }
 
 fn build_idp(keys: &[&SamlKey]) -> Result<SamlIdp> {
-    woad_saml::metadata::parse_single_idp(saml::entity_descriptor(0, keys, &[]).as_bytes(), saml::unix_now()).map_err(anyhow::Error::msg)
+    woad_saml::metadata::parse_single_idp(saml::entity_descriptor(0, keys, &[]).as_bytes(), saml::unix_now())
+        .map_err(anyhow::Error::msg)
 }
 
 /// Builds the content of a response about the user with this persistent name ID.
 fn response_about(name: &str) -> SamlResponseBuilder {
-    SamlResponseBuilder { name_id: ("persistent", name.to_owned()), ..SamlResponseBuilder::new(0, SP_ENTITY_ID, ACS_URL, "_request") }
+    SamlResponseBuilder {
+        name_id: ("persistent", name.to_owned()),
+        ..SamlResponseBuilder::new(0, SP_ENTITY_ID, ACS_URL, "_request")
+    }
 }
 
 /// Replaces the first occurrence of `old`, which must be present.
@@ -57,7 +66,8 @@ impl Fixture {
     /// Builds a response whose assertion was edited before the IdP signed it.
     fn signed_response_with(&self, old: &str, new: &str) -> Result<String> {
         let content = response_about("mira");
-        Ok(content.render_response(&self.idp_key.sign(&replace_once(&content.render_assertion(true), old, new)?)?, false))
+        Ok(content
+            .render_response(&self.idp_key.sign(&replace_once(&content.render_assertion(true), old, new)?)?, false))
     }
 
     fn verify(&self, response: impl AsRef<[u8]>) -> Result<Result<VerifiedAssertion, SamlError>> {

@@ -20,11 +20,17 @@ fn read_entities(document: &str) -> Result<Vec<String>> {
 fn metadata_is_valid_only_if_complete_signed_and_unexpired() -> Result<()> {
     with_fixture(|fixture| {
         let verify = |document: &str| {
-            metadata::verify(document.as_bytes(), &certificate::parse_pem(&fixture.idp_key.certificate), saml::unix_now())
+            metadata::verify(
+                document.as_bytes(),
+                &certificate::parse_pem(&fixture.idp_key.certificate),
+                saml::unix_now(),
+            )
         };
         let entities = || (0..3).map(|number| entity_descriptor(number, &[&fixture.sp_key], &[]));
         let good = federation_metadata(&fixture.idp_key, entities(), 600)?;
-        ensure!(verify(&good)?.is_some_and(|end| end > saml::unix_now()) && verify(&good.replace('\n', "\r\n")).is_ok());
+        ensure!(
+            verify(&good)?.is_some_and(|end| end > saml::unix_now()) && verify(&good.replace('\n', "\r\n")).is_ok()
+        );
         ensure!(verify(&replace_once(&good, "u2.example", "u3.example")?) == Err(SamlError::DigestMismatch));
         ensure!(verify(&federation_metadata(&fixture.sp_key, entities(), 600)?) == Err(SamlError::InvalidSignature));
         ensure!(verify(&federation_metadata(&fixture.idp_key, entities(), -1)?) == Err(SamlError::Expired));
@@ -61,13 +67,14 @@ fn metadata_is_read_as_other_tools_sign_and_nest_it() -> Result<()> {
             entity_descriptor(4, &[], &[]),
         ];
         let root = r#"<EntitiesDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:metadata" xmlns:xsd="urn:x" xmlns:unused="urn:y">"#;
-        let signed =
-            fixture.idp_key.sign(&format!("{root}\n<!-- by -->{signature}{}</EntitiesDescriptor>", content.concat()))?;
+        let signed = fixture
+            .idp_key
+            .sign(&format!("{root}\n<!-- by -->{signature}{}</EntitiesDescriptor>", content.concat()))?;
         metadata::verify(signed.as_bytes(), &certificate::parse_pem(&fixture.idp_key.certificate), saml::unix_now())?;
         let expected = [
             &saml::entity_id(0),
             "its validUntil has passed",
-            "it has no https address for sign-in by HTTP-Redirect",
+            "it has no https sign-in endpoint for HTTP-Redirect",
             "it has no signing certificate",
         ];
         ensure!(read_entities(&signed)? == expected, "{:?}", read_entities(&signed));

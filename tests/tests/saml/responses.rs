@@ -6,10 +6,10 @@ use anyhow::{Result, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use flate2::write::DeflateEncoder;
-use woad_saml::{SamlError, SamlKeyPairs, ReceivedMessage};
+use woad_saml::{ReceivedMessage, SamlError, SamlKeyPairs};
 use woad_tests::saml::{self, SamlKey, SamlResponseBuilder, encrypt_element};
 
-use crate::{ACS_URL, Fixture, SP_ENTITY_ID, response_about, replace_once, build_idp, with_fixture};
+use crate::{ACS_URL, Fixture, SP_ENTITY_ID, build_idp, replace_once, response_about, with_fixture};
 
 const OAEP: &str = "rsa-oaep-mgf1p";
 
@@ -24,12 +24,15 @@ fn response_or_assertion_must_be_signed() -> Result<()> {
             fixture.idp_key.sign(&mira.render_response(&signed, true))?,
         ] {
             ensure!(fixture.assert_accepted(&response)? == "mira");
-            fixture.assert_rejected(replace_once(&response, ">mira<", ">root<")?, "changed after")?;
+            fixture.assert_rejected(replace_once(&response, ">mira<", ">root<")?, "modified after")?;
         }
         fixture.assert_rejected(mira.render_response(&plain, false), "not signed")?;
         fixture.assert_rejected(mira.render_response(&mira.render_assertion(true), false), "known key")?;
         // A valid signature on the response does not compensate for an invalid one on the assertion.
-        fixture.assert_rejected(fixture.idp_key.sign(&mira.render_response(&replace_once(&signed, ">mira<", ">root<")?, true))?, "changed after")
+        fixture.assert_rejected(
+            fixture.idp_key.sign(&mira.render_response(&replace_once(&signed, ">mira<", ">root<")?, true))?,
+            "modified after",
+        )
     })
 }
 
@@ -60,7 +63,7 @@ fn xml_comment_does_not_truncate_a_name_id() -> Result<()> {
         for cut in ["root<!-- -->.evil", "root<![CDATA[.evil]]>", "root&#46;evil"] {
             ensure!(fixture.assert_accepted(&replace_once(&response, "root.evil", cut)?)? == "root.evil", "{cut}");
         }
-        fixture.assert_rejected(replace_once(&response, "root.evil", "root<?x .evil?>")?, "changed after")
+        fixture.assert_rejected(replace_once(&response, "root.evil", "root<?x .evil?>")?, "modified after")
     })
 }
 
@@ -69,8 +72,11 @@ fn unsolicited_assertion_is_rejected() -> Result<()> {
     with_fixture(|fixture| {
         // The response is not signed, so an attacker can insert a request ID.
         let response = fixture.signed_response_with(r#"InResponseTo="_request""#, "")?;
-        fixture.assert_rejected(&response, "no request")?;
-        fixture.assert_rejected(replace_once(&response, r#"InResponseTo="_request""#, "")?, "no request")?;
+        fixture.assert_rejected(&response, "not a response to any of our requests")?;
+        fixture.assert_rejected(
+            replace_once(&response, r#"InResponseTo="_request""#, "")?,
+            "not a response to any of our requests",
+        )?;
         fixture.assert_rejected(fixture.signed_response_with("_request", "_another")?, "InResponseTo")
     })
 }
@@ -78,8 +84,13 @@ fn unsolicited_assertion_is_rejected() -> Result<()> {
 #[test]
 fn expired_or_future_assertion_is_rejected_allowing_a_minute_of_clock_skew() -> Result<()> {
     with_fixture(|fixture| {
-        let with_skew = |ahead| fixture.signed_response(&SamlResponseBuilder { clock_skew_seconds: ahead, ..response_about("mira") });
-        ensure!(fixture.assert_accepted(&with_skew(30)?)? == "mira" && fixture.assert_accepted(&with_skew(-300)?)? == "mira");
+        let with_skew = |ahead| {
+            fixture.signed_response(&SamlResponseBuilder { clock_skew_seconds: ahead, ..response_about("mira") })
+        };
+        ensure!(
+            fixture.assert_accepted(&with_skew(30)?)? == "mira"
+                && fixture.assert_accepted(&with_skew(-300)?)? == "mira"
+        );
         fixture.assert_rejected(with_skew(-361)?, "expired")?;
         fixture.assert_rejected(with_skew(200)?, "not valid yet")?;
         fixture.assert_rejected(fixture.signed_response_with("NotOnOrAfter", "Other")?, "NotOnOrAfter")
@@ -89,39 +100,60 @@ fn expired_or_future_assertion_is_rejected_allowing_a_minute_of_clock_skew() -> 
 #[test]
 fn assertion_for_another_audience_or_recipient_is_rejected() -> Result<()> {
     with_fixture(|fixture| {
-        let restriction = format!("<a:AudienceRestriction><a:Audience>{SP_ENTITY_ID}</a:Audience></a:AudienceRestriction>");
+        let restriction =
+            format!("<a:AudienceRestriction><a:Audience>{SP_ENTITY_ID}</a:Audience></a:AudienceRestriction>");
         let another = restriction.replace(SP_ENTITY_ID, "https://other.example");
         fixture.assert_rejected(fixture.signed_response_with(&restriction, &another)?, "Audience")?;
-        fixture.assert_rejected(fixture.signed_response_with(&restriction, &format!("{restriction}{another}"))?, "Audience")?;
+        fixture.assert_rejected(
+            fixture.signed_response_with(&restriction, &format!("{restriction}{another}"))?,
+            "Audience",
+        )?;
         fixture.assert_rejected(fixture.signed_response_with(&restriction, "")?, "Audience")?;
-        fixture.assert_rejected(fixture.signed_response_with(&restriction, &format!("{restriction}<a:Condition/>"))?, "condition")?;
+        fixture.assert_rejected(
+            fixture.signed_response_with(&restriction, &format!("{restriction}<a:Condition/>"))?,
+            "condition",
+        )?;
         fixture.assert_rejected(fixture.signed_response_with(ACS_URL, "https://other.example")?, "Recipient")?;
         fixture.assert_rejected(fixture.signed_response_with("cm:bearer", "cm:holder-of-key")?, "bearer")?;
         fixture.assert_rejected(fixture.signed_response_with(&saml::entity_id(0), &saml::entity_id(1))?, "Issuer")?;
-        fixture.assert_rejected(replace_once(&fixture.signed_response(&response_about("mira"))?, ACS_URL, "https://other.example")?, "Destination")
+        fixture.assert_rejected(
+            replace_once(&fixture.signed_response(&response_about("mira"))?, ACS_URL, "https://other.example")?,
+            "Destination",
+        )
     })
 }
 
 #[test]
 fn exactly_the_metadata_keys_are_trusted_regardless_of_certificate_dates() -> Result<()> {
     with_fixture(|fixture| {
-        let (expired, curve) =
-            (SamlKey::generate(&rcgen::PKCS_RSA_SHA256, 2001)?, SamlKey::generate(&rcgen::PKCS_ECDSA_P256_SHA256, 2100)?);
+        let (expired, curve) = (
+            SamlKey::generate(&rcgen::PKCS_RSA_SHA256, 2001)?,
+            SamlKey::generate(&rcgen::PKCS_ECDSA_P256_SHA256, 2100)?,
+        );
         let mira = response_about("mira");
         let by_curve = curve.sign(&replace_once(&mira.render_assertion(true), "rsa-sha256", "ecdsa-sha256")?)?;
-        let all = [mira.render_response(&expired.sign(&mira.render_assertion(true))?, false), mira.render_response(&by_curve, false)];
+        let all = [
+            mira.render_response(&expired.sign(&mira.render_assertion(true))?, false),
+            mira.render_response(&by_curve, false),
+        ];
         // Each response carries the signer's certificate in its `KeyInfo`.
         all.iter().try_for_each(|response| fixture.assert_rejected(response, "known key"))?;
         fixture.idp = build_idp(&[&expired, &curve, &fixture.idp_key])?;
-        all.iter().chain([&fixture.signed_response(&mira)?]).try_for_each(|response| fixture.assert_accepted(response).map(drop))
+        all.iter()
+            .chain([&fixture.signed_response(&mira)?])
+            .try_for_each(|response| fixture.assert_accepted(response).map(drop))
     })
 }
 
 #[test]
 fn weak_algorithms_and_other_transforms_are_rejected() -> Result<()> {
     with_fixture(|fixture| {
-        fixture.assert_rejected(fixture.signed_response_with("2001/04/xmldsig-more#rsa-sha256", "2000/09/xmldsig#rsa-sha1")?, "rsa-sha1")?;
-        fixture.assert_rejected(fixture.signed_response_with("2001/04/xmlenc#sha256", "2000/09/xmldsig#sha1")?, "#sha1")?;
+        fixture.assert_rejected(
+            fixture.signed_response_with("2001/04/xmldsig-more#rsa-sha256", "2000/09/xmldsig#rsa-sha1")?,
+            "rsa-sha1",
+        )?;
+        fixture
+            .assert_rejected(fixture.signed_response_with("2001/04/xmlenc#sha256", "2000/09/xmldsig#sha1")?, "#sha1")?;
         let response = fixture.signed_response(&response_about("mira"))?;
         let enveloped = r#"<ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/>"#;
         for (old, new, message) in [
@@ -140,8 +172,10 @@ fn weak_algorithms_and_other_transforms_are_rejected() -> Result<()> {
 }
 
 fn encrypted_response(fixture: &Fixture, assertion: &str, algorithms: (&str, &str), is_signed: bool) -> Result<String> {
-    let content =
-        format!("<a:EncryptedAssertion>{}</a:EncryptedAssertion>", encrypt_element(assertion, &fixture.sp_key.certificate, algorithms)?);
+    let content = format!(
+        "<a:EncryptedAssertion>{}</a:EncryptedAssertion>",
+        encrypt_element(assertion, &fixture.sp_key.certificate, algorithms)?
+    );
     let response = response_about("mira").render_response(&content, is_signed);
     if is_signed { fixture.idp_key.sign(&response) } else { Ok(response) }
 }
@@ -149,20 +183,28 @@ fn encrypted_response(fixture: &Fixture, assertion: &str, algorithms: (&str, &st
 #[test]
 fn aes_gcm_is_accepted_and_aes_cbc_only_in_a_signed_response() -> Result<()> {
     with_fixture(|fixture| {
-        let (plain, signed) = (response_about("mira").render_assertion(false), fixture.idp_key.sign(&response_about("mira").render_assertion(true))?);
+        let (plain, signed) = (
+            response_about("mira").render_assertion(false),
+            fixture.idp_key.sign(&response_about("mira").render_assertion(true))?,
+        );
         for bits in [128, 256] {
             let (gcm, cbc) = (format!("aes{bits}-gcm"), format!("aes{bits}-cbc"));
             ensure!(fixture.assert_accepted(&encrypted_response(fixture, &signed, (&gcm, OAEP), false)?)? == "mira");
             ensure!(fixture.assert_accepted(&encrypted_response(fixture, &plain, (&cbc, OAEP), true)?)? == "mira");
-            fixture.assert_rejected(encrypted_response(fixture, &signed, (&cbc, OAEP), false)?, "AES-CBC is accepted only in a signed response")?;
+            fixture.assert_rejected(
+                encrypted_response(fixture, &signed, (&cbc, OAEP), false)?,
+                "AES-CBC is accepted only in a signed response",
+            )?;
         }
         // Encryption proves nothing about the sender, because anyone can encrypt to Woad's key.
         fixture.assert_rejected(encrypted_response(fixture, &plain, ("aes128-gcm", OAEP), false)?, "not signed")?;
         fixture.assert_rejected(encrypted_response(fixture, &signed, ("aes128-gcm", "rsa-1_5"), true)?, "rsa-1_5")?;
-        let (response, next) = (encrypted_response(fixture, &signed, ("aes128-gcm", OAEP), false)?, SamlKey::new()?.combined_pem());
+        let (response, next) =
+            (encrypted_response(fixture, &signed, ("aes128-gcm", OAEP), false)?, SamlKey::new()?.combined_pem());
         fixture.decryption_keys = SamlKeyPairs::parse(&next)?;
         fixture.assert_rejected(&response, "one of our keys")?;
-        fixture.decryption_keys = SamlKeyPairs::parse(&format!("{next}Bag Attributes\n{}", fixture.sp_key.combined_pem()))?;
+        fixture.decryption_keys =
+            SamlKeyPairs::parse(&format!("{next}Bag Attributes\n{}", fixture.sp_key.combined_pem()))?;
         fixture.assert_accepted(&response).map(drop)
     })
 }
@@ -171,8 +213,11 @@ fn aes_gcm_is_accepted_and_aes_cbc_only_in_a_signed_response() -> Result<()> {
 fn external_entity_is_rejected() -> Result<()> {
     with_fixture(|fixture| {
         let response = replace_once(&fixture.signed_response(&response_about("mira"))?, ">mira<", ">&x;<")?;
-        fixture.assert_rejected(format!(r#"<!DOCTYPE r [<!ENTITY x SYSTEM "file:///etc/passwd">]>{response}"#), "DOCTYPE")?;
-        fixture.assert_rejected(&response, "no XML")?;
+        fixture.assert_rejected(
+            format!(r#"<!DOCTYPE r [<!ENTITY x SYSTEM "file:///etc/passwd">]>{response}"#),
+            "DOCTYPE",
+        )?;
+        fixture.assert_rejected(&response, "invalid XML")?;
         let included = r#"<i:include xmlns:i="http://www.w3.org/2001/XInclude" href="file:///etc/passwd"/>"#;
         fixture.assert_rejected(response_about("mira").render_response(included, false), "one Assertion")
     })
@@ -184,12 +229,18 @@ fn billion_laughs_and_other_bombs_are_rejected_in_little_memory() -> Result<()> 
         let laughs: Vec<String> = (1..10)
             .map(|level| format!(r#"<!ENTITY l{level} "{}">"#, format!("&l{};", level - 1).repeat(10)))
             .collect();
-        fixture.assert_rejected(format!(r#"<!DOCTYPE r [<!ENTITY l0 "lol">{}]><r>&l9;</r>"#, laughs.concat()), "DOCTYPE")?;
+        fixture.assert_rejected(
+            format!(r#"<!DOCTYPE r [<!ENTITY l0 "lol">{}]><r>&l9;</r>"#, laughs.concat()),
+            "DOCTYPE",
+        )?;
         fixture.assert_rejected("<a>".repeat(50_000), "64 levels")?;
         fixture.assert_rejected(format!("<a>{}</a>", "<b/>".repeat(60_000)), "20,000")?;
         fixture.assert_rejected(format!("<a>{}</a>", "x".repeat(1 << 20)), "256 KiB")?;
         let declared: Vec<String> = (0..127).map(|number| format!(" xmlns:p{number}='{number}'")).collect();
-        fixture.assert_rejected(format!("<a{}>{}</a>", declared.concat(), "<b xmlns='1'/>".repeat(9000)), "one Response")?;
+        fixture.assert_rejected(
+            format!("<a{}>{}</a>", declared.concat(), "<b xmlns='1'/>".repeat(9000)),
+            "one Response",
+        )?;
         fixture.assert_rejected("<a/>".encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>(), "UTF-8")?;
         let mut deflating = DeflateEncoder::new(Vec::new(), flate2::Compression::best());
         deflating.write_all(&vec![b' '; 4 << 20])?;

@@ -4,14 +4,16 @@
 use anyhow::{Context as _, Result, ensure};
 use woad_tests::saml::SamlResponseBuilder;
 
-use crate::{response_about, replace_once, with_fixture};
+use crate::{replace_once, response_about, with_fixture};
 
 const SIGNATURE_END: &str = "</ds:Signature>";
 
 /// Returns the first signature of a document, and the document without it.
 fn split_signature(signed: &str) -> Result<(String, String)> {
-    let (start, end) =
-        (signed.find("<ds:Signature").context("no signature")?, signed.find(SIGNATURE_END).context("no end")? + SIGNATURE_END.len());
+    let (start, end) = (
+        signed.find("<ds:Signature").context("no signature")?,
+        signed.find(SIGNATURE_END).context("no end")? + SIGNATURE_END.len(),
+    );
     Ok((signed[start..end].to_owned(), format!("{}{}", &signed[..start], &signed[end..])))
 }
 
@@ -24,7 +26,8 @@ fn insert_after_issuer(element: &str, content: &str) -> Result<String> {
 /// position where a verifier might find it.
 fn wrapping_variants(forged: &str, genuine: &str) -> Result<Vec<String>> {
     let (signature, bare) = split_signature(genuine)?;
-    let in_object = |content: &str| signature.replace(SIGNATURE_END, &format!("<ds:Object>{content}</ds:Object>{SIGNATURE_END}"));
+    let in_object =
+        |content: &str| signature.replace(SIGNATURE_END, &format!("<ds:Object>{content}</ds:Object>{SIGNATURE_END}"));
     let contents = [
         signature.clone(),
         signature.replace(SIGNATURE_END, &format!("{bare}{SIGNATURE_END}")),
@@ -42,21 +45,37 @@ fn wrapping_variants(forged: &str, genuine: &str) -> Result<Vec<String>> {
 fn wrapped_assertions_and_responses_are_rejected() -> Result<()> {
     with_fixture(|fixture| {
         let mira = response_about("mira");
-        let (assertion, response) =
-            (fixture.idp_key.sign(&mira.render_assertion(true))?, fixture.idp_key.sign(&mira.render_response(&mira.render_assertion(false), true))?);
-        ensure!(fixture.assert_accepted(&mira.render_response(&assertion, false))? == "mira" && fixture.assert_accepted(&response)? == "mira");
+        let (assertion, response) = (
+            fixture.idp_key.sign(&mira.render_assertion(true))?,
+            fixture.idp_key.sign(&mira.render_response(&mira.render_assertion(false), true))?,
+        );
+        ensure!(
+            fixture.assert_accepted(&mira.render_response(&assertion, false))? == "mira"
+                && fixture.assert_accepted(&response)? == "mira"
+        );
         for (own_id, response_id) in [(mira.id.as_str(), "_response"), ("_forged", "_other")] {
-            let forged = SamlResponseBuilder { id: own_id.to_owned(), ..response_about("root") }.render_assertion(false);
+            let forged =
+                SamlResponseBuilder { id: own_id.to_owned(), ..response_about("root") }.render_assertion(false);
             let siblings = [
                 format!("{forged}{assertion}"),
                 format!("{assertion}{forged}"),
                 format!("<p:Extensions>{assertion}</p:Extensions>{forged}"),
             ];
-            let mut all: Vec<String> =
-                wrapping_variants(&forged, &assertion)?.iter().chain(&siblings).map(|variant| mira.render_response(variant, false)).collect();
-            all.extend(wrapping_variants(&mira.render_response(&forged, false).replace("_response", response_id), &response)?);
+            let mut all: Vec<String> = wrapping_variants(&forged, &assertion)?
+                .iter()
+                .chain(&siblings)
+                .map(|variant| mira.render_response(variant, false))
+                .collect();
+            all.extend(wrapping_variants(
+                &mira.render_response(&forged, false).replace("_response", response_id),
+                &response,
+            )?);
             all.push(replace_once(&response, "</p:Response>", &format!("{forged}</p:Response>"))?);
-            all.push(replace_once(&response, SIGNATURE_END, &format!("<ds:Object>{forged}</ds:Object>{SIGNATURE_END}"))?);
+            all.push(replace_once(
+                &response,
+                SIGNATURE_END,
+                &format!("<ds:Object>{forged}</ds:Object>{SIGNATURE_END}"),
+            )?);
             all.iter().try_for_each(|variant| fixture.assert_rejected(variant, "").with_context(|| variant.clone()))?;
         }
         Ok(())
@@ -68,12 +87,16 @@ fn signature_is_valid_only_for_its_enclosing_element() -> Result<()> {
     with_fixture(|fixture| {
         let mira = response_about("mira");
         let (signature, bare) = split_signature(&fixture.idp_key.sign(&mira.render_assertion(true))?)?;
-        fixture.assert_rejected(insert_after_issuer(&mira.render_response(&bare, false), &signature)?, "does not refer")?;
+        fixture
+            .assert_rejected(insert_after_issuer(&mira.render_response(&bare, false), &signature)?, "does not refer")?;
         // A signed response without an assertion, with an assertion inserted into the part that the signature does not
         // cover.
         let empty_response = fixture.idp_key.sign(&mira.render_response("", true))?;
-        fixture.assert_rejected(replace_once(&empty_response, SIGNATURE_END, &format!("<ds:Object>{bare}</ds:Object>{SIGNATURE_END}"))?, "one Assertion")?;
+        fixture.assert_rejected(
+            replace_once(&empty_response, SIGNATURE_END, &format!("<ds:Object>{bare}</ds:Object>{SIGNATURE_END}"))?,
+            "one Assertion",
+        )?;
         let rebound = replace_once(&fixture.signed_response(&mira)?, "<a:NameID", r#"<a:NameID xmlns:a="urn:other""#)?;
-        fixture.assert_rejected(rebound, "changed after")
+        fixture.assert_rejected(rebound, "modified after")
     })
 }

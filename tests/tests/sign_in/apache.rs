@@ -9,7 +9,7 @@ use serde_json::json;
 use tempfile::NamedTempFile;
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
-use woad_tests::{TestCa, Client, ExternalProgram, eventually, free_address, skip_test, find_python};
+use woad_tests::{Client, ExternalProgram, TestCa, eventually, find_python, free_address, skip_test};
 
 use crate::fixture::Fixture;
 
@@ -52,8 +52,10 @@ impl Apache {
 
     fn render_config(&self, fixture: &Fixture, client: &Client) -> String {
         let dir = fixture.dir.path().display();
-        let modules: Vec<String> =
-            LOADED_MODULES.iter().map(|name| format!("LoadModule {name}_module {MODULES_DIR}/mod_{name}.so\n")).collect();
+        let modules: Vec<String> = LOADED_MODULES
+            .iter()
+            .map(|name| format!("LoadModule {name}_module {MODULES_DIR}/mod_{name}.so\n"))
+            .collect();
         let modules = modules.concat();
         format!(
             "ServerRoot {dir}\nPidFile {dir}/apache.pid\nServerName localhost\nListen {}\n{modules}\
@@ -117,7 +119,9 @@ async fn apache_mod_auth_openidc_signs_a_user_in_and_out() -> Result<()> {
     let post_logout_uri = format!("{}/goodbye", apache.origin());
     let client = fixture.register_client("apache", &apache.redirect_uri(), &post_logout_uri).await?;
     let backchannel_uri = format!("https://{}/protected/redirect_uri?logout=backchannel", apache.address);
-    fixture.update_client(&client, &json!({ "require_second_factor": true, "backchannel_logout_uri": backchannel_uri })).await?;
+    fixture
+        .update_client(&client, &json!({ "require_second_factor": true, "backchannel_logout_uri": backchannel_uri }))
+        .await?;
     apache.start(&fixture, &client, &ca).await?;
     let input = json!({
         "authority": fixture.ca_file(),

@@ -7,7 +7,10 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use woad_tests::{Cluster, ExternalProgram, LoadBalancer, TestUser, Realm, NodeSpec, create_artifacts_dir, eventually, parse_forms, free_address};
+use woad_tests::{
+    Cluster, ExternalProgram, LoadBalancer, NodeSpec, Realm, TestUser, create_artifacts_dir, eventually, free_address,
+    parse_forms,
+};
 use woad_tests::{find_node_modules, skip_test, unescape_html};
 
 use crate::chromium::find_chromium;
@@ -44,14 +47,16 @@ impl Fixture {
         fs::copy(pki_dir().join("crl-revokes-user2.pem"), ca_dir.join("4cfec168.r0"))?;
         let listen = free_address()?;
         let sections = format!("[certificates]\nauthorities = '{}'\nlisten = ['{listen}']\n", ca_dir.display());
-        let cluster = Cluster::start_from_specs(vec![NodeSpec { sections, ..NodeSpec::loopback()? }], 1, dir.path()).await?;
+        let cluster =
+            Cluster::start_from_specs(vec![NodeSpec { sections, ..NodeSpec::loopback()? }], 1, dir.path()).await?;
         let gate = cluster.start_load_balancer().await?;
         let certificate_host = format!("localhost:{}", listen.port());
         let admin = &cluster.nodes[0].admin;
         let realm = Realm::create(admin, "main", &[gate.authority()], json!({})).await?;
 
         // For an existing realm, the node's status reports that the realm lacks this port, and how to add it.
-        let realms_without_port = async || Ok::<_, anyhow::Error>(cluster.nodes[0].status().await?["without_certificates"].clone());
+        let realms_without_port =
+            async || Ok::<_, anyhow::Error>(cluster.nodes[0].status().await?["without_certificates"].clone());
         let remedy = realms_without_port().await?[0]["remedy"].to_string();
         ensure!(remedy.contains(&format!("--host {} --host {certificate_host}", gate.authority())), "{remedy}");
         let hosts = json!({ "hosts": [gate.authority(), certificate_host] }).to_string();

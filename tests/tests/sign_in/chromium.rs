@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
-use woad_tests::{CHALLENGE, ExternalProgram, create_artifacts_dir, free_address, find_node_modules, skip_test};
+use woad_tests::{CHALLENGE, ExternalProgram, create_artifacts_dir, find_node_modules, free_address, skip_test};
 
 use crate::fixture::Fixture;
 
@@ -53,12 +53,17 @@ async fn first_administrator_signs_in_consents_and_signs_out_with_chromium() -> 
 
     let administrator = json!({"user_name": "root", "email": "root@example.org", "given": "Rut", "family": "Okoye"});
     let administrators = format!("{path}/administrators");
-    let created = fixture.cluster.nodes[1].admin.post(&administrators, &administrator).await?.expect_status(201)?.json()?;
+    let created =
+        fixture.cluster.nodes[1].admin.post(&administrators, &administrator).await?.expect_status(201)?.json()?;
     let link = created.get("url").and_then(Value::as_str).context("no link")?;
 
     let path = format!("{path}/users/{}/password", fixture.user.id);
     let temporary = json!({"password": TEMPORARY_PASSWORD, "temporary": true}).to_string();
-    fixture.cluster.nodes[0].admin.send("PUT", &path, "application/json", temporary.into()).await?.expect_status(204)?;
+    fixture.cluster.nodes[0]
+        .admin
+        .send("PUT", &path, "application/json", temporary.into())
+        .await?
+        .expect_status(204)?;
     fixture.cluster.register_secret(TEMPORARY_PASSWORD);
 
     let input = json!({
@@ -77,7 +82,8 @@ async fn first_administrator_signs_in_consents_and_signs_out_with_chromium() -> 
         "password": PASSWORD,
         "artifacts": create_artifacts_dir("chromium")?,
     });
-    let output = ExternalProgram::node(&modules, "chromium.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
+    let output =
+        ExternalProgram::node(&modules, "chromium.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
     let screenshots = output["screenshots"].as_array().context("no screenshots")?;
     ensure!(screenshots.len() >= woad_tests::quick_or_full(9, 27), "{} screenshots", screenshots.len());
     println!("screenshots: {}", create_artifacts_dir("chromium")?.display());

@@ -5,10 +5,11 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::{
-    Cluster, ExternalProgram, SmtpSink, ClusterSetup, create_artifacts_dir, eventually, free_address, find_node_modules, skip_test, quick_or_full,
+    Cluster, ClusterSetup, ExternalProgram, SmtpSink, create_artifacts_dir, eventually, find_node_modules,
+    free_address, quick_or_full, skip_test,
 };
 
-use crate::chromium::{realm_branding, find_chromium};
+use crate::chromium::{find_chromium, realm_branding};
 use crate::organisation::{Organisation, SSH_KEY, call_admin};
 
 /// At full size, the test visits about two hundred pages.
@@ -23,7 +24,8 @@ async fn administrator_works_by_keyboard_with_chromium_while_the_leader_is_kille
         return skip_test("Chromium is not installed");
     };
     let smtp_address = free_address()?;
-    let mut cluster = Cluster::start_with_config(ClusterSetup::default(), &SmtpSink::config_section(smtp_address)).await?;
+    let mut cluster =
+        Cluster::start_with_config(ClusterSetup::default(), &SmtpSink::config_section(smtp_address)).await?;
     let sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
     let gate = cluster.start_load_balancer().await?;
     let realm = cluster.create_realm_behind(&gate, 0, json!({})).await?;
@@ -65,6 +67,10 @@ async fn administrator_works_by_keyboard_with_chromium_while_the_leader_is_kille
     ensure!(group["description"] == "Who measures neutrons", "{group}");
     let clients = call_admin(&admin, "GET", &format!("{realm_path}/clients"), &Value::Null).await?;
     ensure!(clients.to_string().contains("https://beam.example/callback"), "no application: {clients}");
-    ensure!(gate.connection_counts().iter().all(|count| *count > 0), "a node had no part: {:?}", gate.connection_counts());
+    ensure!(
+        gate.connection_counts().iter().all(|count| *count > 0),
+        "a node had no part: {:?}",
+        gate.connection_counts()
+    );
     cluster.finish().await
 }

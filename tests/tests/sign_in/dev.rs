@@ -12,7 +12,8 @@ use serde_json::Value;
 use tempfile::TempDir;
 use tokio::process::{Child, Command};
 use woad_tests::{
-    HttpResponse, Browser, CHALLENGE, ExternalProgram, BrowserTransport, VERIFIER, eventually, find_node_modules, skip_test, program,
+    Browser, BrowserTransport, CHALLENGE, ExternalProgram, HttpResponse, VERIFIER, eventually, find_node_modules,
+    find_program, skip_test,
 };
 
 use crate::chromium;
@@ -108,7 +109,8 @@ async fn user_signs_in_to_an_application_served_by_woad_dev() -> Result<()> {
     // This fails only if another test in the same process has installed the provider. Nothing here is encrypted.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let client = reqwest::Client::builder().no_proxy().redirect(reqwest::redirect::Policy::none()).build()?;
-    let mut browser = Browser::with_transport(PlainTransport { issuer: (*issuer).to_owned(), client: client.clone() }, issuer);
+    let mut browser =
+        Browser::with_transport(PlainTransport { issuer: (*issuer).to_owned(), client: client.clone() }, issuer);
     let params = [
         ("response_type", "code"),
         ("client_id", id),
@@ -175,7 +177,7 @@ async fn kept_data_directory_is_reused_and_a_cluster_members_is_rejected() -> Re
     let woad = || Command::new(find_program("woad").unwrap_or_default());
     let server = [("WOAD_NODE_DATA_DIR", data), ("WOAD_HTTPS_PLAIN", "true"), ("WOAD_HTTPS_LISTEN", "127.0.0.1:1")];
     let output = woad().env_clear().envs(server).env("WOAD_PEER_LISTEN", "127.0.0.1:2").output().await?;
-    ensure!(String::from_utf8_lossy(&output.stderr).contains("made by `woad dev`"), "{output:?}");
+    ensure!(String::from_utf8_lossy(&output.stderr).contains("created by `woad dev`"), "{output:?}");
     std::fs::remove_file(Path::new(data).join("dev.json"))?;
     let output = woad().args(["dev", "--data", data]).output().await?;
     ensure!(String::from_utf8_lossy(&output.stderr).contains("belongs to a member of a cluster"), "{output:?}");

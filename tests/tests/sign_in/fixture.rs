@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use woad_tests::{Client, Cluster, LoadBalancer, TestUser, Realm, ClusterSetup};
+use woad_tests::{Client, Cluster, ClusterSetup, LoadBalancer, Realm, TestUser};
 
 pub(crate) struct Fixture {
     pub(crate) cluster: Cluster,

@@ -7,10 +7,11 @@ use std::time::{Duration, SystemTime};
 use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
 use woad_tests::{
-    Browser, CHALLENGE, Cluster, ExternalProgram, SmtpSink, TestUser, Realm, ClusterSetup, create_artifacts_dir, free_address, find_node_modules,
+    Browser, CHALLENGE, Cluster, ClusterSetup, ExternalProgram, Realm, SmtpSink, TestUser, create_artifacts_dir,
+    find_node_modules, free_address,
 };
 
-use crate::chromium::{realm_branding, find_chromium};
+use crate::chromium::{find_chromium, realm_branding};
 use crate::links::crawl;
 use crate::organisation::{Organisation, SSH_KEY, call_admin};
 
@@ -67,7 +68,11 @@ async fn populate_account(cluster: &Cluster, realm: &Realm, account: &TestUser) 
 }
 
 /// Returns a URL for each console page, keyed by the name of its screenshots.
-async fn collect_console_pages(cluster: &Cluster, realm: &Realm, administrator: &TestUser) -> Result<BTreeMap<String, String>> {
+async fn collect_console_pages(
+    cluster: &Cluster,
+    realm: &Realm,
+    administrator: &TestUser,
+) -> Result<BTreeMap<String, String>> {
     let all = crawl(Browser::new(&cluster.endpoints(), &realm.issuer), realm, administrator).await?;
     let is_page = |page: &str| !DOWNLOADS.contains(&page) && (!page.contains('?') || WITH_PARAMETERS.contains(&page));
     let pages = all.into_iter().filter(|(page, _)| is_page(page));
@@ -87,12 +92,20 @@ async fn every_page_is_captured_with_chromium() -> Result<()> {
     let modules = find_node_modules().context("WOAD_NODE_MODULES names no packages of tests/web")?;
     let chromium = find_chromium().context("Chromium is not installed")?;
     let smtp_address = free_address()?;
-    let cluster = Cluster::start_with_config(ClusterSetup { nodes: 1, ..ClusterSetup::default() }, &SmtpSink::config_section(smtp_address)).await?;
+    let cluster = Cluster::start_with_config(
+        ClusterSetup { nodes: 1, ..ClusterSetup::default() },
+        &SmtpSink::config_section(smtp_address),
+    )
+    .await?;
     let sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
     let gate = cluster.start_load_balancer().await?;
     let admin = &cluster.nodes[0].admin;
     let realm = cluster
-        .create_realm_behind(&gate, 0, json!({"support_url": "https://help.example/", "support_mail": "help@river.example"}))
+        .create_realm_behind(
+            &gate,
+            0,
+            json!({"support_url": "https://help.example/", "support_mail": "help@river.example"}),
+        )
         .await?;
     let path = format!("/v1/realms/{}", realm.id);
     call_admin(admin, "PATCH", &path, &realm_branding()).await?;
@@ -146,7 +159,10 @@ async fn every_page_is_captured_with_chromium() -> Result<()> {
         "console": collect_console_pages(&cluster, &realm, &organisation.administrator).await?,
         "administrator_link": administrator_link,
     });
-    ExternalProgram::node(&modules, "gallery.mjs").env("WOAD_FULL", "1").run_interactive(&input, &gate, PATIENCE).await?;
+    ExternalProgram::node(&modules, "gallery.mjs")
+        .env("WOAD_FULL", "1")
+        .run_interactive(&input, &gate, PATIENCE)
+        .await?;
     println!("screenshots: {}", create_artifacts_dir("gallery")?.display());
     cluster.finish().await
 }

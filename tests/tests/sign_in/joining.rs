@@ -6,8 +6,8 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::{
-    TestApplication, Cluster, FakeClock, ExternalProgram, LoadBalancer, ClientType, SmtpSink, TestUser, Realm, ReceivedEmail, ClusterSetup, TokenSet,
-    create_artifacts_dir, eventually, free_address, find_node_modules, skip_test,
+    ClientType, Cluster, ClusterSetup, ExternalProgram, FakeClock, LoadBalancer, Realm, ReceivedEmail, SmtpSink,
+    TestApplication, TestUser, TokenSet, create_artifacts_dir, eventually, find_node_modules, free_address, skip_test,
 };
 
 use crate::chromium;
@@ -31,7 +31,8 @@ struct Fixture {
 impl Fixture {
     async fn new() -> Result<Self> {
         let smtp_address = free_address()?;
-        let cluster = Cluster::start_with_config(ClusterSetup::default(), &SmtpSink::config_section(smtp_address)).await?;
+        let cluster =
+            Cluster::start_with_config(ClusterSetup::default(), &SmtpSink::config_section(smtp_address)).await?;
         let sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
         let gate = cluster.start_load_balancer().await?;
         let realm = cluster.create_realm_behind(&gate, 0, json!({})).await?;
@@ -104,7 +105,9 @@ async fn user_registers_is_approved_signs_the_aup_works_and_expires() -> Result<
     let group = group["id"].as_str().context("no group")?.to_owned();
     fixture.call_admin(1, "PUT", &format!("/groups/{group}/managers/{}", manager.id), &Value::Null).await?;
     let settings = json!({"registration": "approval", "registration_groups": "reactor", "end_grace_days": 7});
-    fixture.call_admin(2, "PATCH", "", &json!({"display_name": "Blue River Collaboration", "settings": settings})).await?;
+    fixture
+        .call_admin(2, "PATCH", "", &json!({"display_name": "Blue River Collaboration", "settings": settings}))
+        .await?;
     let aup = json!({"text": "Use the machines for research alone.", "validity_days": 0, "sign_by_ms": 0});
     fixture.call_admin(0, "PATCH", "/rules", &aup).await?;
 
@@ -120,7 +123,10 @@ async fn user_registers_is_approved_signs_the_aup_works_and_expires() -> Result<
     let redirect_uri = "https://portal.example/callback";
     let client = fixture
         .realm
-        .create_client_from(&fixture.cluster.node(2)?.admin, &TestApplication::registration_body("portal", ClientType::Confidential, redirect_uri))
+        .create_client_from(
+            &fixture.cluster.node(2)?.admin,
+            &TestApplication::registration_body("portal", ClientType::Confidential, redirect_uri),
+        )
         .await?;
     fixture.cluster.register_secret(&client.secret);
     fixture
@@ -136,8 +142,9 @@ async fn user_registers_is_approved_signs_the_aup_works_and_expires() -> Result<
     // registration request.
     let application = TestApplication::from_client(client, redirect_uri, ClientType::Confidential);
     let start = application.authorization_url("openid offline_access", &[]);
-    let callback =
-        fixture.run_step(&modules, "work", json!({"choose": password_link, "start": start, "redirect_uri": redirect_uri})).await?;
+    let callback = fixture
+        .run_step(&modules, "work", json!({"choose": password_link, "start": start, "redirect_uri": redirect_uri}))
+        .await?;
     let code = callback["code"].as_str().context("no code")?;
     let tokens = TokenSet::from_response(application.redeem_code(&fixture.cluster.node(2)?.https, code).await?)?;
 
@@ -152,7 +159,12 @@ async fn user_registers_is_approved_signs_the_aup_works_and_expires() -> Result<
 
 /// Her end date passes: an email warns her, and she keeps working during the grace period. After that, her tokens stop
 /// working.
-async fn check_expiry(fixture: &mut Fixture, application: &TestApplication, tokens: &TokenSet, mira: &str) -> Result<()> {
+async fn check_expiry(
+    fixture: &mut Fixture,
+    application: &TestApplication,
+    tokens: &TokenSet,
+    mira: &str,
+) -> Result<()> {
     let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH)?;
     let end = u64::try_from(now.as_millis())? + 2 * 86_400_000;
     fixture.call_admin(1, "PUT", &format!("/users/{mira}/end-time"), &json!({ "end_time_ms": end })).await?;

@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result};
 use serde_json::json;
 use tokio::net::TcpStream;
 use tokio::process::Command;
-use woad_tests::{ExternalProgram, eventually, free_address, skip_test, find_python};
+use woad_tests::{ExternalProgram, eventually, find_python, free_address, skip_test};
 
 use crate::fixture::Fixture;
 

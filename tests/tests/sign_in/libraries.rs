@@ -8,7 +8,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::json;
 use woad_tests::guide::{block, read_page};
-use woad_tests::{Client, ExternalProgram, find_node_modules, skip_test, find_python};
+use woad_tests::{Client, ExternalProgram, find_node_modules, find_python, skip_test};
 
 use crate::fixture::Fixture;
 
@@ -147,8 +147,9 @@ async fn authlib_signs_a_user_in_refreshes_and_logs_out() -> Result<()> {
 #[ignore = "compiles what nothing else needs; CONTRIBUTING.md has its command"]
 async fn rusts_openidconnect_signs_a_user_in_refreshes_and_logs_out() -> Result<()> {
     let manifest = Path::new(env!("CARGO_MANIFEST_DIR")).join("openidconnect/Cargo.toml");
-    let cargo =
-        |command: &str| ExternalProgram::new(Path::new("cargo")).args([command, "--locked", "--quiet", "--manifest-path"]);
+    let cargo = |command: &str| {
+        ExternalProgram::new(Path::new("cargo")).args([command, "--locked", "--quiet", "--manifest-path"])
+    };
     cargo("build").arg(&manifest).output(BUILD_TIMEOUT).await?;
     let fixture = Fixture::new().await?;
     let client = fixture.register_client("application", REDIRECT_URI, POST_LOGOUT_URI).await?;

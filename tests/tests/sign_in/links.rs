@@ -11,7 +11,9 @@ use regex::Regex;
 use reqwest::Url;
 use serde_json::json;
 use woad_test_realm::controls::find_ambiguous_names;
-use woad_tests::{HttpResponse, Browser, Cluster, SmtpSink, BrowserPage, TestUser, Realm, ClusterSetup, free_address, unescape_html};
+use woad_tests::{
+    Browser, BrowserPage, Cluster, ClusterSetup, HttpResponse, Realm, SmtpSink, TestUser, free_address, unescape_html,
+};
 
 use crate::organisation::Organisation;
 
@@ -77,7 +79,9 @@ fn find_problem(response: &HttpResponse) -> Option<String> {
         Some(format!("{} bytes", body.len()))
     } else {
         let button = BUTTONS.find_iter(body).find(|tag| needs_script(tag.as_str()));
-        let duplicate_names = || Some(find_ambiguous_names(body)).filter(|all| !all.is_empty()).map(|all| format!("called alike: {all:?}"));
+        let duplicate_names = || {
+            Some(find_ambiguous_names(body)).filter(|all| !all.is_empty()).map(|all| format!("called alike: {all:?}"))
+        };
         button.map(|tag| format!("does nothing without a script: {}", tag.as_str())).or_else(duplicate_names)
     }
 }
@@ -139,7 +143,8 @@ async fn every_console_link_works_for_the_user_who_sees_it_and_has_a_distinct_na
         let missing: Vec<&str> = pages.split_whitespace().filter(|page| !seen.contains_key(*page)).collect();
         ensure!(missing.is_empty(), "no link leads to {missing:?}, only to {:?}", seen.keys());
     }
-    let is_privileged = |page: &&String| ["/people", "/settings", "/history"].iter().any(|other| page.starts_with(other));
+    let is_privileged =
+        |page: &&String| ["/people", "/settings", "/history"].iter().any(|other| page.starts_with(other));
     let privileged: Vec<&String> = member.keys().filter(is_privileged).collect();
     ensure!(privileged.is_empty(), "a member sees links to {privileged:?}");
     println!("{} pages", administrator.len());

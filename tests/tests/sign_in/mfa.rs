@@ -7,7 +7,8 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_tests::{
-    TestApplication, Browser, HttpsEndpoint, ExternalProgram, ClientType, Node, TokenSet, create_artifacts_dir, find_node_modules, skip_test, program, tools,
+    Browser, ClientType, ExternalProgram, HttpsEndpoint, Node, TestApplication, TokenSet, create_artifacts_dir,
+    find_node_modules, find_program, skip_test, tools,
 };
 
 use crate::chromium;
@@ -38,7 +39,8 @@ async fn totp_app_and_passkey_are_added_used_and_lost_with_chromium() -> Result<
         "password": user.password,
         "artifacts": create_artifacts_dir("factors")?,
     });
-    let output = ExternalProgram::node(&modules, "factors.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
+    let output =
+        ExternalProgram::node(&modules, "factors.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
     let secrets: Vec<String> = serde_json::from_value(output["secrets"].clone())?;
     for secret in &secrets {
         fixture.cluster.register_secret(secret);

@@ -10,7 +10,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use woad_tests::{Cluster, ExternalProgram, PASSWORD, TestUser, ClusterSetup, find_node_modules, skip_test};
+use woad_tests::{Cluster, ClusterSetup, ExternalProgram, PASSWORD, TestUser, find_node_modules, skip_test};
 
 use crate::chromium;
 use crate::mfa::woadctl;
@@ -23,7 +23,12 @@ async fn restore(cluster: &mut Cluster, dir: &Path) -> Result<()> {
     let [backups, bundle, new_bundle] =
         ["backups", "bundle", "new-bundle"].map(|name| dir.join(name).display().to_string());
     woadctl(cluster.node(0)?, &["backup", "create", "--to", &backups, "--new"])?;
-    fs::File::options().create_new(true).write(true).mode(0o600).open(&bundle)?.write_all(cluster.recovery_bundle.as_bytes())?;
+    fs::File::options()
+        .create_new(true)
+        .write(true)
+        .mode(0o600)
+        .open(&bundle)?
+        .write_all(cluster.recovery_bundle.as_bytes())?;
     let node = cluster.node_mut(0)?;
     node.terminate().await?;
     fs::remove_dir_all(node.data_dir())?;
@@ -56,7 +61,10 @@ async fn users_with_a_history_add_a_totp_app_and_a_passkey_with_chromium() -> Re
     let users = json!([{ "name": "first", "link": link, "administrator": true }, { "name": "changed", "old_password": PASSWORD }]);
     add_factors(NEW_PASSWORD, users).await?;
     for action in ["suspend", "restore"] {
-        node.admin.post_empty(&format!("/v1/realms/{}/users/name:suspended/{action}", realm.id)).await?.expect_status(200)?;
+        node.admin
+            .post_empty(&format!("/v1/realms/{}/users/name:suspended/{action}", realm.id))
+            .await?
+            .expect_status(200)?;
     }
     add_factors(PASSWORD, json!([{ "name": "suspended" }])).await?;
 

@@ -49,7 +49,11 @@ impl OidcAgent {
         let path = self.dir.join(format!("{account}.said"));
         let output = File::create(&path)?;
         let mut command = Self::command("oidc-gen", &self.dir);
-        command.arg(account).arg(format!("--issuer={}", fixture.realm.issuer)).arg("--cert-path").arg(fixture.ca_file());
+        command
+            .arg(account)
+            .arg(format!("--issuer={}", fixture.realm.issuer))
+            .arg("--cert-path")
+            .arg(fixture.ca_file());
         command.args(["--flow=device", "--pw-env=PASSWORD", "--confirm-yes", "--prompt=none", "--no-url-call"]);
         command.arg(format!("--scope={SCOPE}")).args(options);
         let mut generator = command.stdout(output.try_clone()?).stderr(output).spawn()?;
@@ -111,7 +115,9 @@ async fn oidc_agent_registers_uses_the_device_flow_refreshes_and_narrows_scopes(
         agent.add_account(&fixture, account, options).await?;
         let claims = agent.fetch_token_claims(account, &[]).await?;
         ensure!(claims["sub"] == fixture.user.id.as_str() && claims["scope"] == SCOPE, "{account}: {claims}");
-        let claims = agent.fetch_token_claims(account, &["--scope=storage.read:/data", "--aud=https://storage.example.org"]).await?;
+        let claims = agent
+            .fetch_token_claims(account, &["--scope=storage.read:/data", "--aud=https://storage.example.org"])
+            .await?;
         let narrow = claims["scope"] == "storage.read:/data" && claims["aud"] == "https://storage.example.org";
         ensure!(narrow, "{account}: {claims}");
     }

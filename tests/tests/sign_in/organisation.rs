@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use regex::Regex;
 use serde_json::{Value, json};
-use woad_tests::{AdminClient, TestApplication, Browser, Cluster, ClientType, SmtpSink, TestUser, Realm, eventually};
+use woad_tests::{AdminClient, Browser, ClientType, Cluster, Realm, SmtpSink, TestApplication, TestUser, eventually};
 
 const EMAIL_TIMEOUT: Duration = Duration::from_secs(20);
 /// A form that is submitted faster than this is treated as coming from a bot.
@@ -70,12 +70,15 @@ impl Organisation {
     /// Populates a realm of a cluster whose emails go to this sink.
     pub(crate) async fn new(cluster: &Cluster, realm: &Realm, sink: &SmtpSink) -> Result<Self> {
         let (admin, realm_path) = (&cluster.node(0)?.admin, format!("/v1/realms/{}", realm.id));
-        let create = async |path: &str, body: Value| call_admin(admin, "POST", &format!("{realm_path}/{path}"), &body).await;
+        let create =
+            async |path: &str, body: Value| call_admin(admin, "POST", &format!("{realm_path}/{path}"), &body).await;
         let settings = json!({"registration": "approval", "client_registration": "people"});
         call_admin(admin, "PATCH", &realm_path, &json!({ "settings": settings })).await?;
         let browser = || Browser::new(&cluster.endpoints(), &realm.issuer);
-        let ((), (), organisation) =
-            tokio::try_join!(submit_registration(browser(), "Noa", sink), submit_registration(browser(), "Ole", sink), async {
+        let ((), (), organisation) = tokio::try_join!(
+            submit_registration(browser(), "Noa", sink),
+            submit_registration(browser(), "Ole", sink),
+            async {
                 for (name, description) in
                     [("river", "Who measures the river"), ("river/fish", ""), ("river/water", ""), ("staff", "")]
                 {
@@ -83,7 +86,13 @@ impl Organisation {
                 }
                 let person = async |name: &str, group: &str| {
                     let person = TestUser::create(admin, realm, name).await?;
-                    call_admin(admin, "PUT", &format!("{realm_path}/groups/name:{group}/members/{}", person.id), &json!({})).await?;
+                    call_admin(
+                        admin,
+                        "PUT",
+                        &format!("{realm_path}/groups/name:{group}/members/{}", person.id),
+                        &json!({}),
+                    )
+                    .await?;
                     anyhow::Ok(person)
                 };
                 let all = Self {
@@ -106,12 +115,17 @@ impl Organisation {
                 }
                 create("roles", json!({"role": "manager", "of": "river", "user": all.manager.id})).await?;
                 anyhow::Ok(all)
-            })?;
+            }
+        )?;
 
         let mut body = TestApplication::registration_body("portal", ClientType::Confidential, CALLBACK);
         body["client"]["client_name"] = "Data portal".into();
         body["client"]["client_uri"] = "https://portal.example/".into();
-        let portal = TestApplication::from_client(realm.create_client_from(admin, &body).await?, CALLBACK, ClientType::Confidential);
+        let portal = TestApplication::from_client(
+            realm.create_client_from(admin, &body).await?,
+            CALLBACK,
+            ClientType::Confidential,
+        );
         cluster.register_secret(&portal.client.secret);
         create("scopes", json!({"scope": "river.read", "description": "Read what the river did"})).await?;
         let policy = json!({"rule": "DENY", "group": "river", "scopes": ["river.read"], "description": "Not yet"});
@@ -120,7 +134,8 @@ impl Organisation {
         create("invitations", json!({"email": "ivo@example.org", "name": "Ivo Brandt", "groups": ["river"]})).await?;
 
         organisation.add_member_activity(&portal, browser()).await?;
-        call_admin(admin, "PATCH", &format!("{realm_path}/rules"), &json!({"text": "Leave the fish where they are."})).await?;
+        call_admin(admin, "PATCH", &format!("{realm_path}/rules"), &json!({"text": "Leave the fish where they are."}))
+            .await?;
         Ok(organisation)
     }
 

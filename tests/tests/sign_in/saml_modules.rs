@@ -12,7 +12,8 @@ use tempfile::NamedTempFile;
 use tokio::process::{Child, Command};
 use woad_tests::saml::SamlKey;
 use woad_tests::{
-    TestCa, ExternalProgram, create_artifacts_dir, eventually, free_address, find_node_modules, skip_test, program, tools,
+    ExternalProgram, TestCa, create_artifacts_dir, eventually, find_node_modules, find_program, free_address,
+    skip_test, tools,
 };
 
 use crate::fixture::Fixture;
@@ -108,7 +109,9 @@ async fn run_scenario(fixture: &Fixture, ca: &TestCa, modules: &Path) -> Result<
         "chromium": CHROMIUM, "artifacts": create_artifacts_dir("saml-applications")?, "issuer": fixture.realm.issuer, "metadata": mellon_metadata,
         "password": fixture.user.password, "id": fixture.user.id, "mellon": mellon, "shibboleth": shibboleth, "by_soap": true,
     });
-    let output: Value = ExternalProgram::node(modules, "saml_applications.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
+    let output: Value = ExternalProgram::node(modules, "saml_applications.mjs")
+        .run_interactive(&input, &fixture.gate, PATIENCE)
+        .await?;
 
     // Without SOAP endpoints, each logout goes through the browser.
     for client in ["archive", output["wiki"].as_str().context("no id")?] {
@@ -116,12 +119,16 @@ async fn run_scenario(fixture: &Fixture, ca: &TestCa, modules: &Path) -> Result<
     }
     woadctl(fixture, &["cluster", "transfer"])?;
     input["by_soap"] = false.into();
-    ExternalProgram::node(modules, "saml_applications.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await.map(drop)
+    ExternalProgram::node(modules, "saml_applications.mjs")
+        .run_interactive(&input, &fixture.gate, PATIENCE)
+        .await
+        .map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn mod_auth_mellon_and_shibboleth_sign_users_in_and_out_with_chromium() -> Result<()> {
-    let Some(modules) = find_node_modules().filter(|_| REQUIRED_FILES.iter().all(|path| Path::new(path).exists())) else {
+    let Some(modules) = find_node_modules().filter(|_| REQUIRED_FILES.iter().all(|path| Path::new(path).exists()))
+    else {
         return skip_test(
             "this needs Apache with mod_auth_mellon and mod_shib, Chromium and the packages of tests/web",
         );

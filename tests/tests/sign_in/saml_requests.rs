@@ -7,7 +7,7 @@ use http::Method;
 use serde_json::{Value, json};
 use woad_test_authenticator::AuthenticatorApp;
 use woad_tests::saml::{self, SamlKey, format_instant};
-use woad_tests::{HttpResponse, Browser, HtmlForm, BrowserPage, skip_test};
+use woad_tests::{Browser, BrowserPage, HtmlForm, HttpResponse, skip_test};
 
 use crate::fixture::Fixture;
 
@@ -45,7 +45,10 @@ fn build_message(kind: &str, from: &str, attributes: &str, content: &str) -> Str
 
 fn build_form(path: &str, message: &str) -> HtmlForm {
     let fields = [("SAMLRequest", BASE64_STANDARD.encode(message)), ("RelayState", "/a?b=\"c\"".to_owned())];
-    HtmlForm { action: format!("/saml/idp/{path}"), fields: fields.map(|(name, value)| (name.to_owned(), value)).into() }
+    HtmlForm {
+        action: format!("/saml/idp/{path}"),
+        fields: fields.map(|(name, value)| (name.to_owned(), value)).into(),
+    }
 }
 
 fn authn_request_form(attributes: &str, content: &str) -> HtmlForm {
@@ -75,7 +78,9 @@ async fn fetch_redirect(browser: &mut Browser, path: &str, form: Option<&HtmlFor
 async fn start_signed_in(keys: [&SamlKey; 2]) -> Result<(Fixture, Browser, String)> {
     let fixture = Fixture::new().await?;
     for ((name, signs), key) in [("wiki", false), ("shop", true)].into_iter().zip(keys) {
-        create_client(&fixture, name, json!({ "saml_metadata": sp_metadata(name, key, signs) })).await?.expect_status(201)?;
+        create_client(&fixture, name, json!({ "saml_metadata": sp_metadata(name, key, signs) }))
+            .await?
+            .expect_status(201)?;
     }
     let mut browser = Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer);
     assert_error_status(&browser.submit(&authn_request_form(r#"IsPassive="true""#, "")).await?, "NoPassive")?;
@@ -92,10 +97,16 @@ async fn tampered_request_gains_neither_another_acs_url_nor_weaker_authenticatio
     let (fixture, mut browser, first) = start_signed_in([&key, &key]).await?;
     ensure!(first.contains(&format!(">{}</saml:NameID>", fixture.user.id)) && first.contains(r#"InResponseTo="_1""#));
     for (form, expected) in [
-        (authn_request_form(r#"AssertionConsumerServiceURL="https://shop.example/in""#, ""), "AssertionConsumerServiceURL"),
+        (
+            authn_request_form(r#"AssertionConsumerServiceURL="https://shop.example/in""#, ""),
+            "AssertionConsumerServiceURL",
+        ),
         (authn_request_form(r#"Destination="https://other.example/sso""#, ""), "Destination"),
         (build_form("sso", &build_message("AuthnRequest", "shop", "", "")), "not signed"),
-        (build_form("sso", &build_message("AuthnRequest", "stranger", "", "")), "no application"),
+        (
+            build_form("sso", &build_message("AuthnRequest", "stranger", "", "")),
+            "not the entity id of an active application",
+        ),
         (build_form("sso", "<!DOCTYPE a><a/>"), "DOCTYPE"),
     ] {
         let page = browser.submit(&form).await?;
@@ -124,7 +135,13 @@ async fn tampered_request_gains_neither_another_acs_url_nor_weaker_authenticatio
     ensure!(decode_response(&browser.open(&reply).await?).is_err());
 
     let twin = || json!({ "saml_metadata": sp_metadata("shop", &key, false) });
-    ensure!(create_client(&fixture, "twin", twin()).await?.expect_status(400)?.body.contains("no other client"));
+    ensure!(
+        create_client(&fixture, "twin", twin())
+            .await?
+            .expect_status(400)?
+            .body
+            .contains("another client already has this entityID")
+    );
     fixture.cluster.nodes[0]
         .admin
         .send("DELETE", "/v1/realms/main/clients/shop", "application/json", Vec::new().into())
@@ -142,7 +159,8 @@ async fn service_provider_that_requests_mfa_gets_it() -> Result<()> {
     let app = AuthenticatorApp::from_page(&page.response()?.body).context("no app is offered")?;
     browser.submit(&page.form("code")?.with("code", &app.code_in(0))).await?;
     // A service provider that requests password authentication gets that class in the response.
-    let password = MFA_CONTEXT.replace("https://refeds.org/profile/mfa", "urn:oasis:names:tc:SAML:2.0:ac:classes:Password");
+    let password =
+        MFA_CONTEXT.replace("https://refeds.org/profile/mfa", "urn:oasis:names:tc:SAML:2.0:ac:classes:Password");
     for (requested, class) in [(MFA_CONTEXT, "/mfa"), ("", "/mfa"), (&password, ":Password")] {
         let xml = decode_response(&browser.submit(&authn_request_form("", requested)).await?)?;
         ensure!(xml.contains(&format!("{class}</saml:AuthnContextClassRef>")), "{xml}");
@@ -173,9 +191,13 @@ async fn only_a_session_participant_can_terminate_the_session() -> Result<()> {
         let request = build_message("LogoutRequest", from, &destination, &content);
         let request = key.map_or_else(|| Ok(request.clone()), |key| key.sign(&request))?;
         // A request posted from another site arrives without cookies.
-        let page =
-            Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer).submit(&build_form("logout", &request)).await?;
-        ensure!(browser.open("/account").await?.response()?.body.contains("Sign out") != terminates, "{from} {name}: {page:?}");
+        let page = Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer)
+            .submit(&build_form("logout", &request))
+            .await?;
+        ensure!(
+            browser.open("/account").await?.response()?.body.contains("Sign out") != terminates,
+            "{from} {name}: {page:?}"
+        );
         ensure!(!terminates || page.redirect_url()?.starts_with("https://wiki.example/out?SAMLResponse="));
     }
     fixture.cluster.finish().await

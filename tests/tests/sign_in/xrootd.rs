@@ -77,7 +77,14 @@ impl StorageServer {
         let mut command = Command::new("unshare");
         command.args(["--mount", "sh", "-c", "mount --bind \"$0\" \"$(readlink -f \"$1\")\" && shift && exec \"$@\""]);
         command.arg(fixture.ca_file()).arg(SYSTEM_CA_BUNDLE);
-        command.args(["setpriv", "--reuid", &UNPRIVILEGED_UID.to_string(), "--regid", &UNPRIVILEGED_UID.to_string(), "--clear-groups"]);
+        command.args([
+            "setpriv",
+            "--reuid",
+            &UNPRIVILEGED_UID.to_string(),
+            "--regid",
+            &UNPRIVILEGED_UID.to_string(),
+            "--clear-groups",
+        ]);
         command.arg(PROGRAM).arg("-c").arg(configuration).arg("-l").arg(&log);
         command.current_dir(&dir).env("HOME", &dir).env("XDG_CACHE_HOME", &dir);
         command.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output).kill_on_drop(true);
@@ -103,7 +110,8 @@ impl StorageServer {
 
 async fn issue_token(fixture: &Fixture, client: &Client, scope: &str) -> Result<String> {
     let form = [("grant_type", "client_credentials"), ("scope", scope)];
-    let response = fixture.cluster.nodes[2].https.post_as_client("/token", client, &form).await?.expect_status(200)?.json()?;
+    let response =
+        fixture.cluster.nodes[2].https.post_as_client("/token", client, &form).await?.expect_status(200)?.json()?;
     response["access_token"].as_str().map(str::to_owned).context("no token")
 }
 

@@ -3,7 +3,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::{Cluster, Node, TestUser, ScimClient, eventually, program};
+use woad_tests::{Cluster, Node, ScimClient, TestUser, eventually, find_program};
 
 const PATIENCE: Duration = Duration::from_secs(5);
 
@@ -53,7 +53,9 @@ async fn change_on_a_follower_is_searchable_on_another_node_and_logged_once() ->
     let (older, _) = list_events(other, &["--person", "alice", "--limit", "1", "--before", &before])?;
     ensure!((newest, older) == (suspended.0, vec!["user.create".to_owned()]));
 
-    let logged = async || Some(audit_log_lines(&cluster)).filter(|logged| logged.iter().any(|line| line["source"] == "user.suspend"));
+    let logged = async || {
+        Some(audit_log_lines(&cluster)).filter(|logged| logged.iter().any(|line| line["source"] == "user.suspend"))
+    };
     let (logged, _) = eventually("the event is in a log", PATIENCE, logged).await?;
     let logged: Vec<&Value> = logged.iter().filter(|line| line["source"] == "user.suspend").collect();
     let [line] = logged.as_slice() else { panic!("not one line: {logged:?}") };

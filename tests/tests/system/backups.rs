@@ -36,7 +36,10 @@ async fn schedule_writes_only_to_a_target_that_all_nodes_share() -> Result<()> {
         fs::create_dir(node.config_path().with_file_name("own"))?;
     }
     let (status, problem) = set_schedule(nodes[1], json!({ "to": "/proc/self/cwd/own" })).await?;
-    ensure!(status == 422 && problem["detail"].to_string().contains("another folder on node"), "{status}: {problem}");
+    ensure!(
+        status == 422 && problem["detail"].to_string().contains("a different directory on node"),
+        "{status}: {problem}"
+    );
     let (status, problem) = set_schedule(nodes[1], json!({ "to": "/proc/self/cwd/missing" })).await?;
     ensure!(status == 422, "{status}: {problem}");
     ensure!(nodes[0].admin.get_json(SETTINGS_PATH).await?["settings"]["backup"].is_null());
@@ -44,14 +47,16 @@ async fn schedule_writes_only_to_a_target_that_all_nodes_share() -> Result<()> {
     let shared = tempfile::tempdir()?;
     let (target, unmounted) = (shared.path().join("backups"), shared.path().join("away"));
     fs::create_dir(&target)?;
-    let (status, updated) = set_schedule(nodes[1], json!({ "to": target, "every_seconds": 3600, "ship_log_seconds": 1 })).await?;
+    let (status, updated) =
+        set_schedule(nodes[1], json!({ "to": target, "every_seconds": 3600, "ship_log_seconds": 1 })).await?;
     ensure!(status == 200, "{status}: {updated}");
     // Every node reports the same status, whichever one creates the backups.
     let mut saved = 0;
     for node in nodes {
         let reported = eventually("a verified backup and log behind it", PATIENCE, async || {
             let reported = node.status().await.ok()?["backups"].take();
-            let is_done = reported["verified_ms"].is_u64() && reported["complete_ms"].is_u64() && reported["saved_ms"].is_u64();
+            let is_done =
+                reported["verified_ms"].is_u64() && reported["complete_ms"].is_u64() && reported["saved_ms"].is_u64();
             is_done.then_some(reported)
         });
         saved = saved.max(reported.await?.0["saved_index"].as_u64().unwrap_or_default());
@@ -63,7 +68,10 @@ async fn schedule_writes_only_to_a_target_that_all_nodes_share() -> Result<()> {
     };
     let verified = async || has_metric(nodes[2], "woad_backup_verified_timestamp_seconds").await;
     eventually("the metric shows the verified backup", PATIENCE, verified).await?;
-    ensure!(nodes[0].admin.get_json(SETTINGS_PATH).await?["settings"]["backup"]["mark"] != "", "the place is not known again");
+    ensure!(
+        nodes[0].admin.get_json(SETTINGS_PATH).await?["settings"]["backup"]["mark"] != "",
+        "the place is not known again"
+    );
 
     // An unmounted disk leaves an empty directory.
     fs::rename(&target, &unmounted)?;

@@ -10,7 +10,9 @@ use http::Method;
 use http::header::{COOKIE, USER_AGENT};
 use rocksdb::{BottommostLevelCompaction, CompactOptions, DB, DBCompressionType, Options};
 use serde_json::{Value, json};
-use woad_tests::{HttpResponse, Browser, Cluster, HttpsEndpoint, Node, TestUser, Realm, ClusterSetup, BrowserTransport, eventually};
+use woad_tests::{
+    Browser, BrowserTransport, Cluster, ClusterSetup, HttpResponse, HttpsEndpoint, Node, Realm, TestUser, eventually,
+};
 
 use crate::secrets_at_rest::collect_files;
 
@@ -120,14 +122,19 @@ fn find_traces<'a>(dir: &Path, traces: &[(&'a str, Vec<u8>)]) -> Result<BTreeSet
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn compacted_data_directory_holds_no_trace_of_an_erased_user() -> Result<()> {
-    let mut cluster = Cluster::start(ClusterSetup { nodes: 1, snapshot_bytes: Some(SNAPSHOT_BYTES), ..ClusterSetup::default() }).await?;
+    let mut cluster =
+        Cluster::start(ClusterSetup { nodes: 1, snapshot_bytes: Some(SNAPSHOT_BYTES), ..ClusterSetup::default() })
+            .await?;
     let realm = cluster.create_realm(0, json!({})).await?;
     let [mira, bert] = [
         TestUser::create(&cluster.node(0)?.admin, &realm, "quirinia-vogt").await?,
         TestUser::create(&cluster.node(0)?.admin, &realm, "berthold-meier").await?,
     ];
     let export = download_own_data(&cluster, &realm, &mira, USER_IP, RARE_USER_AGENT).await?;
-    ensure!(export.to_string().contains(RARE_USER_AGENT) && export.to_string().contains(&USER_IP.to_string()), "{export}");
+    ensure!(
+        export.to_string().contains(RARE_USER_AGENT) && export.to_string().contains(&USER_IP.to_string()),
+        "{export}"
+    );
     download_own_data(&cluster, &realm, &bert, Ipv4Addr::new(127, 0, 0, 10), "Balloon/1.0").await?;
     let text = |text: &str| text.as_bytes().to_vec();
     let raw = text(&mira.id.replace('-', ""));

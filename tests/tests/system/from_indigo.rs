@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tokio::process::Command;
-use woad_tests::{AdminClient, TestCa, Client, HttpsEndpoint, Realm, eventually, free_address, program};
+use woad_tests::{AdminClient, Client, HttpsEndpoint, Realm, TestCa, eventually, find_program, free_address};
 
 /// INDIGO IAM's example for a first installation, with a keystore that exists.
 const ENVIRONMENT: &str = "\
@@ -61,7 +61,8 @@ async fn documented_indigo_iam_environment_converts_to_a_working_cluster() -> Re
     fs::write(&keystore_path, read_keystore()?)?;
     fs::write(root.join("iam.env"), ENVIRONMENT.replace("KEYSTORE", &keystore_path.display().to_string()))?;
     let (woad, woadctl): (PathBuf, PathBuf) = (find_program("woad")?, find_program("woadctl")?);
-    let script = run(isolated_command(&woadctl, root).args(["config", "from-indigo", "iam.env", "--out", "woad.toml"])).await?;
+    let script =
+        run(isolated_command(&woadctl, root).args(["config", "from-indigo", "iam.env", "--out", "woad.toml"])).await?;
 
     // Machine-specific settings: addresses, and the paths of the certificate and key.
     let ca = TestCa::new()?;
@@ -77,7 +78,10 @@ async fn documented_indigo_iam_environment_converts_to_a_working_cluster() -> Re
     ];
     let node = |arguments: &[&str]| {
         let mut command = isolated_command(&woad, root);
-        command.envs(local_settings.iter().map(|(name, value)| (name, value))).args(["--config", "woad.toml"]).args(arguments);
+        command
+            .envs(local_settings.iter().map(|(name, value)| (name, value)))
+            .args(["--config", "woad.toml"])
+            .args(arguments);
         command
     };
     run(&mut node(&["check-config"])).await?;

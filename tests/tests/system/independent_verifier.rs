@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tokio::io::AsyncWriteExt as _;
 use tokio::process::Command;
-use woad_tests::{Client, Cluster, HttpsEndpoint, HOST, OTHER_HOST, Realm, skip_test, find_python};
+use woad_tests::{Client, Cluster, HOST, HttpsEndpoint, OTHER_HOST, Realm, find_python, skip_test};
 
 const AUDIENCE: &str = "https://storage.test";
 /// The version claim that the WLCG profile requires in every token, in addition to the OAuth claims.
@@ -51,7 +51,11 @@ async fn independent_library_verifies_tokens_of_each_algorithm_against_another_n
         for path in ["/jwk", "/.well-known/openid-configuration"] {
             let first = endpoint(0).get(path).await?.expect_status(200)?.body;
             for index in [1, 2] {
-                ensure!(endpoint(index).get(path).await?.expect_status(200)?.body == first, "{path}: node {} differs", index + 1);
+                ensure!(
+                    endpoint(index).get(path).await?.expect_status(200)?.body == first,
+                    "{path}: node {} differs",
+                    index + 1
+                );
             }
         }
         let jwks = endpoint(2).get("/jwk").await?.expect_status(200)?.json()?;

@@ -13,7 +13,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
-use woad_tests::{AdminClient, Client, Cluster, HttpsEndpoint, FakeClock, Realm, ClusterSetup, eventually, skip_test};
+use woad_tests::{AdminClient, Client, Cluster, ClusterSetup, FakeClock, HttpsEndpoint, Realm, eventually, skip_test};
 
 /// How long services cache the key set, in hours.
 const CACHE_HOURS: u64 = 24;
@@ -45,7 +45,8 @@ type KeySet = BTreeMap<String, Vec<u8>>;
 async fn fetch_keys(node: &HttpsEndpoint) -> Result<KeySet> {
     let set = node.get("/jwk").await?.expect_status(200)?.json()?;
     let keys = set.get("keys").and_then(Value::as_array).context("no keys")?.iter().filter(|key| key["crv"] == "P-256");
-    let point = |key: &Value| anyhow::Ok([vec![4], decode_part(key["x"].as_str())?, decode_part(key["y"].as_str())?].concat());
+    let point =
+        |key: &Value| anyhow::Ok([vec![4], decode_part(key["x"].as_str())?, decode_part(key["y"].as_str())?].concat());
     keys.map(|key| Ok((key["kid"].as_str().context("no kid")?.to_owned(), point(key)?))).collect()
 }
 
@@ -60,8 +61,8 @@ impl ResourceServer {
         let kid = parse_kid(token)?;
         let key = self.keys.get(&kid).with_context(|| format!("{kid} is not among {:?}", self.keys.keys()))?;
         let (signed, signature) = token.rsplit_once('.').context("no signature")?;
-        let checked =
-            UnparsedPublicKey::new(&ECDSA_P256_SHA256_FIXED, key).verify(signed.as_bytes(), &decode_part(Some(signature))?);
+        let checked = UnparsedPublicKey::new(&ECDSA_P256_SHA256_FIXED, key)
+            .verify(signed.as_bytes(), &decode_part(Some(signature))?);
         ensure!(checked.is_ok(), "{kid} did not sign it");
         Ok(())
     }
@@ -107,7 +108,8 @@ impl LoadGenerator {
     /// Waits until each node has issued its tokens for one step.
     async fn wait_for_step(&self) -> Result<()> {
         let before = self.nodes.each_ref().map(|state| state.issued.load(Ordering::Relaxed));
-        let enough = |(state, before): (&NodeState, usize)| state.issued.load(Ordering::Relaxed) >= before + TOKENS_PER_STEP;
+        let enough =
+            |(state, before): (&NodeState, usize)| state.issued.load(Ordering::Relaxed) >= before + TOKENS_PER_STEP;
         let poll = async || self.nodes.iter().zip(before).all(enough).then_some(());
         eventually("tokens are issued", PATIENCE, poll).await.map(drop)
     }
@@ -138,7 +140,10 @@ impl LoadGenerator {
             if hour < ACTIVATION_HOUR {
                 ensure!(replaced().await == Some(false), "the next key signs in hour {hour} already");
             } else {
-                eventually("the next key signs", PATIENCE, async || replaced().await.filter(|is_replaced| *is_replaced)).await?;
+                eventually("the next key signs", PATIENCE, async || {
+                    replaced().await.filter(|is_replaced| *is_replaced)
+                })
+                .await?;
             }
             kept.push((hour + MONTH_HOURS, three.node.obtain_token(&self.client).await?));
             kept.retain(|(expiry, _)| *expiry > hour);
@@ -174,14 +179,16 @@ async fn services_that_fetch_the_keys_once_a_day_reject_no_token() -> Result<()>
         node.start(None)?;
         node.wait_until_ready().await?;
     }
-    let realm =
-        cluster.create_realm(0, json!({"access_token_alg": "ES256", "max_access_token_seconds": MONTH_HOURS * 3600})).await?;
+    let realm = cluster
+        .create_realm(0, json!({"access_token_alg": "ES256", "max_access_token_seconds": MONTH_HOURS * 3600}))
+        .await?;
     let mut body = Realm::client_body("transfers");
     body["client"]["access_token_validity_seconds"] = json!(MONTH_HOURS * 3600);
     let client = realm.create_client_from(&cluster.nodes[0].admin, &body).await?;
     cluster.register_secret(&client.secret);
     let [one, two, three] = &cluster.nodes[..] else { return Err(anyhow!("not three nodes")) };
-    let nodes = [NodeState::new(&one.https).await?, NodeState::new(&two.https).await?, NodeState::new(&three.https).await?];
+    let nodes =
+        [NodeState::new(&one.https).await?, NodeState::new(&two.https).await?, NodeState::new(&three.https).await?];
     let load = LoadGenerator { nodes, client, stopped: AtomicBool::new(false) };
     let [one, two, three] = &load.nodes;
     let weeks = async {

@@ -27,14 +27,17 @@ async fn log_level_is_raised_temporarily_on_all_nodes_without_a_restart() -> Res
     ensure!(!logs_debug() && node_levels(&configured)?.iter().all(|level| level.starts_with("info")), "{configured}");
 
     let (status, problem) = set_log_level(one, json!({"level": "loud"})).await?;
-    ensure!(status == 400 && problem["detail"].to_string().contains("`loud` is no level"), "{status}: {problem}");
+    ensure!(
+        status == 400 && problem["detail"].to_string().contains("`loud` is not a log level"),
+        "{status}: {problem}"
+    );
     let (status, response) = set_log_level(one, json!({"level": "debug", "seconds": 3})).await?;
     ensure!(status == 200 && node_levels(&response)? == ["debug"; 3], "{status}: {response}");
     eventually("another node logs more", PATIENCE, async || logs_debug().then_some(())).await?;
 
     let is_reverted = async || (two.admin.get_json(PATH).await.ok()? == configured).then_some(());
     eventually("the configuration counts again", PATIENCE, is_reverted).await?;
-    let is_logged = async || three.log().contains("the configured log level counts again").then_some(());
+    let is_logged = async || three.log().contains("the configured log level applies again").then_some(());
     eventually("the third node says so, too", PATIENCE, is_logged).await?;
     cluster.finish().await
 }

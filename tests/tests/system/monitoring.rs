@@ -9,10 +9,10 @@ use regex::Regex;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::process::Command;
-use woad_tests::{Browser, Cluster, TestUser, NodeSpec, eventually, free_address, skip_test, program};
+use woad_tests::{Browser, Cluster, NodeSpec, TestUser, eventually, find_program, free_address, skip_test};
 
-use crate::slow_alerts;
 use crate::prometheus::{PATIENCE, Prometheus, RuleTiming, deploy_file};
+use crate::slow_alerts;
 
 /// The title of the panel whose series exists only after its event has occurred.
 const RARE_PANEL: &str = "Refused";
@@ -57,7 +57,10 @@ async fn assert_alerts_documented(prometheus: &Prometheus) -> Result<()> {
     let (runbook, rules) = (fs::read_to_string(runbook)?, fs::read_to_string(deploy_file("alerts.yml"))?);
     for alert in rules.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")) {
         ensure!(runbook.contains(&format!("| `{alert}` |")), "{alert} is not in the runbook");
-        ensure!(TRIGGERED_ALERTS.contains(&alert) != slow_alerts::TRIGGERED_ALERTS.contains(&alert), "{alert} is not caused by one test");
+        ensure!(
+            TRIGGERED_ALERTS.contains(&alert) != slow_alerts::TRIGGERED_ALERTS.contains(&alert),
+            "{alert} is not caused by one test"
+        );
     }
     for metric in Regex::new(r"\bwoad_[a-z_]+")?.find_iter(&rules) {
         let has_series = async || prometheus.query(metric.as_str()).await.ok().filter(|series| !series.is_empty());

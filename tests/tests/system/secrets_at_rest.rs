@@ -6,7 +6,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use regex::bytes::{Regex, RegexBuilder};
 use serde_json::{Value, json};
-use woad_tests::{TestApplication, Browser, Cluster, ClientType, TestUser, Realm, ClusterSetup, TokenSet, eventually};
+use woad_tests::{Browser, ClientType, Cluster, ClusterSetup, Realm, TestApplication, TestUser, TokenSet, eventually};
 
 /// Collects every file under a directory, with its content.
 pub(crate) fn collect_files(dir: &Path, all: &mut Vec<(PathBuf, Vec<u8>)>) -> Result<()> {
@@ -124,7 +124,8 @@ async fn data_directory_holds_no_plaintext_secret_password_token_session_or_sign
             ensure!(is_present, "node {number}: no {expected:?}; this search finds nothing");
         }
         let allowed = [("secret", "cluster.key"), ("key", "peer")];
-        let leak = found.iter().find(|(kind, location)| *kind != "id" && !allowed.contains(&(*kind, location.as_str())));
+        let leak =
+            found.iter().find(|(kind, location)| *kind != "id" && !allowed.contains(&(*kind, location.as_str())));
         ensure!(leak.is_none(), "the data folder of node {number} holds in plain: {leak:?}");
     }
     cluster.finish().await

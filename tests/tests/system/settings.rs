@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use tokio::process::Command;
-use woad_tests::{Cluster, Node, ClusterSetup, eventually, program};
+use woad_tests::{Cluster, ClusterSetup, Node, eventually, find_program};
 
 const MARKER: &str = "s3cret-that-only-this-test-knows";
 

@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::raw::RawConnection;
 use woad_tests::{
-    Browser, Client, Cluster, FakeClock, HOST, Realm, NodeSpec, SmallDisk, BackgroundWriters, eventually, free_address,
-    skip_test, quick_or_full,
+    BackgroundWriters, Browser, Client, Cluster, FakeClock, HOST, NodeSpec, Realm, SmallDisk, eventually, free_address,
+    quick_or_full, skip_test,
 };
 
 use crate::monitoring::schedule_backups;
@@ -100,7 +100,10 @@ impl Fixture {
     async fn expire_many_users(&self) -> Result<()> {
         let (admin, realm) = (&self.cluster.node(0)?.admin, &self.realm.id);
         let roles = format!("/v1/realms/{realm}/application-roles");
-        admin.send("PUT", &format!("{roles}?role=leaver"), "application/json", "{}".into()).await?.expect_status(204)?;
+        admin
+            .send("PUT", &format!("{roles}?role=leaver"), "application/json", "{}".into())
+            .await?
+            .expect_status(204)?;
         for number in 0..11 {
             let user = json!({ "user_name": format!("leaver-{number}"), "end_time_ms": 1 });
             admin.post(&format!("/v1/realms/{realm}/users"), &user).await?.expect_status(201)?;

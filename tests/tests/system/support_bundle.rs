@@ -9,9 +9,10 @@ use std::process::Stdio;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tokio::process::Command;
-use woad_tests::{TestApplication, Browser, Cluster, ClientType, TestUser, TokenSet, program};
+use woad_tests::{Browser, ClientType, Cluster, TestApplication, TestUser, TokenSet, find_program};
 
-const PERSONAL_DATA: [&str; 5] = ["zaphodina", "Quintessa", "Featherstonehaugh", "quintessa.f@mail.example", "helpdesk-of-q"];
+const PERSONAL_DATA: [&str; 5] =
+    ["zaphodina", "Quintessa", "Featherstonehaugh", "quintessa.f@mail.example", "helpdesk-of-q"];
 
 /// Unpacks a bundle and returns the name and content of every file.
 async fn unpack_bundle(bundle: &Path, to: &Path) -> Result<Vec<(String, String)>> {
@@ -90,7 +91,7 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
     let file = |name: &str| {
         files.iter().find(|(file_name, _)| file_name == name).map(|(_, text)| text.as_str()).context(name.to_owned())
     };
-    ensure!(file("README")?.contains("\n- nodes/3: it did not answer"), "{}", file("README")?);
+    ensure!(file("README")?.contains("\n- nodes/3: the node did not respond"), "{}", file("README")?);
     ensure!(file("nodes/2/metrics.txt")?.contains("woad_http_requests_total"));
     ensure!(file("nodes/2/woad.toml")?.contains("[https]") && file("doctor.txt")?.contains("recovery bundle"));
     ensure!(file("nodes/1/failed-requests.jsonl")?.contains("\"route\":\"/token\""));
@@ -101,7 +102,8 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
     ensure!(issued.collect::<Vec<_>>().iter().any(|name| name.starts_with("masked-")), "the log is not what it was");
 
     let session = browser.cookie("__Host-woad");
-    let tokens_and_secrets = [&join_token, &code, &tokens.access, &tokens.refresh, &tokens.id, &application.client.secret, session];
+    let tokens_and_secrets =
+        [&join_token, &code, &tokens.access, &tokens.refresh, &tokens.id, &application.client.secret, session];
     let secrets = cluster.secrets().into_iter().chain(tokens_and_secrets.into_iter().map(|text| (*text).to_owned()));
     let all = secrets.chain(PERSONAL_DATA.map(str::to_owned)).chain([user.password, "wr0ng-passw0rd".to_owned()]);
     let markers: Vec<String> = all.filter(|marker| !marker.is_empty()).collect();
@@ -114,7 +116,9 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
     ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let files = self::unpack_bundle(&out, &work_dir.path().join("without-quorum")).await?;
     assert_no_markers(&files, &markers)?;
-    ensure!(["status.json", "nodes/1/woad.toml"].iter().all(|name| files.iter().any(|(file_name, _)| file_name == name)));
+    ensure!(
+        ["status.json", "nodes/1/woad.toml"].iter().all(|name| files.iter().any(|(file_name, _)| file_name == name))
+    );
 
     // Without any node, the bundle still has the information about this machine.
     let out = work_dir.path().join("alone.tar.gz");

@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::process::Command;
-use woad_tests::{Cluster, eventually, program};
+use woad_tests::{Cluster, eventually, find_program};
 
 const PATIENCE: Duration = Duration::from_secs(30);
 /// The escape sequences that switch a terminal to the alternate screen and back.

@@ -2,9 +2,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
-use woad_tests::{HttpResponse, Browser, TokenSet, eventually};
+use woad_tests::{Browser, HttpResponse, TokenSet, eventually};
 
-use crate::fixture::{SCOPE, Fixture};
+use crate::fixture::{Fixture, SCOPE};
 
 /// The number of concurrent polls.
 const CONCURRENCY: usize = 12;
@@ -48,7 +48,8 @@ async fn device_flow_spans_nodes_and_issues_one_token_family() -> Result<()> {
         let response = fixture.public.poll_device_token(fixture.https(leader + 1 + polls % 2), &codes).await;
         Some(response).filter(|response| response.as_ref().is_ok_and(|response| assert_pending(response).is_err()))
     };
-    let (response, _) = eventually("a device gets its tokens without the leader", Duration::from_secs(20), poll).await?;
+    let (response, _) =
+        eventually("a device gets its tokens without the leader", Duration::from_secs(20), poll).await?;
     TokenSet::from_response(response?)?;
     fixture.cluster.nodes[leader].resume()?;
     fixture.cluster.finish().await

@@ -3,7 +3,10 @@
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
-use woad_tests::{HttpResponse, TestApplication, Browser, Client, Cluster, HttpsEndpoint, ClientType, TestUser, Realm, ScimClient, TokenSet};
+use woad_tests::{
+    Browser, Client, ClientType, Cluster, HttpResponse, HttpsEndpoint, Realm, ScimClient, TestApplication, TestUser,
+    TokenSet,
+};
 
 /// The scope that the tests request at sign-in.
 pub(crate) const SCOPE: &str = "openid profile offline_access";
@@ -28,7 +31,8 @@ impl Fixture {
         let inspector = cluster.create_client(1, &realm, "inspector").await?;
         let provisioner = ScimClient::register_client(&cluster.nodes[2].admin, &realm).await?;
         let scim = ScimClient::connect(&cluster.nodes[0].https, &provisioner).await?;
-        let confidential = TestApplication::register(&cluster.nodes[0].admin, &realm, "portal", ClientType::Confidential).await?;
+        let confidential =
+            TestApplication::register(&cluster.nodes[0].admin, &realm, "portal", ClientType::Confidential).await?;
         let public = TestApplication::register(&cluster.nodes[1].admin, &realm, "terminal", ClientType::Public).await?;
         for secret in [&provisioner.secret, &confidential.client.secret, woad_tests::PASSWORD] {
             cluster.register_secret(secret);
@@ -57,7 +61,11 @@ impl Fixture {
     }
 
     /// Sends the same request `times` times concurrently, to the nodes in turn.
-    pub(crate) async fn send_concurrently<F>(&self, times: usize, send: impl Fn(HttpsEndpoint) -> F) -> Result<Vec<HttpResponse>>
+    pub(crate) async fn send_concurrently<F>(
+        &self,
+        times: usize,
+        send: impl Fn(HttpsEndpoint) -> F,
+    ) -> Result<Vec<HttpResponse>>
     where
         F: Future<Output = Result<HttpResponse>> + Send + 'static,
     {
@@ -78,7 +86,11 @@ impl Fixture {
     }
 
     /// Asserts that these tokens are no longer valid on any node. The nodes are queried concurrently.
-    pub(crate) async fn assert_revoked_everywhere(&self, application: &TestApplication, tokens: &TokenSet) -> Result<()> {
+    pub(crate) async fn assert_revoked_everywhere(
+        &self,
+        application: &TestApplication,
+        tokens: &TokenSet,
+    ) -> Result<()> {
         let checks = (0..3).map(|index| self.assert_revoked_on(index, application, tokens));
         let [one, two, three] = checks.collect::<Vec<_>>().try_into().ok().context("three nodes")?;
         let (one, two, three) = tokio::join!(one, two, three);
@@ -97,7 +109,10 @@ impl Fixture {
         let is_rejected = refresh.status == 400 && refresh.error() == "invalid_grant";
         ensure!(is_rejected, "refresh at node {node}: {} {}", refresh.status, refresh.body);
         for (kind, introspection) in [("access", access?), ("refresh", family?)] {
-            ensure!(introspection == json!({"active": false}), "introspection of the {kind} token at node {node}: {introspection}");
+            ensure!(
+                introspection == json!({"active": false}),
+                "introspection of the {kind} token at node {node}: {introspection}"
+            );
         }
         let is_rejected = userinfo.status == 401 && userinfo.header("www-authenticate").contains("invalid_token");
         ensure!(is_rejected, "userinfo at node {node}: {} {}", userinfo.status, userinfo.body);
@@ -107,8 +122,13 @@ impl Fixture {
     /// Asserts that the access token is valid on a node.
     pub(crate) async fn assert_active(&self, index: usize, user: &TestUser, tokens: &TokenSet) -> Result<()> {
         let introspection = self.introspect(index, &tokens.access).await?;
-        ensure!(introspection["active"] == true && introspection["sub"] == user.id.as_str(), "node {}: {introspection}", index % 3 + 1);
-        let userinfo = self.https(index).get_with_bearer("/userinfo", &tokens.access).await?.expect_status(200)?.json()?;
+        ensure!(
+            introspection["active"] == true && introspection["sub"] == user.id.as_str(),
+            "node {}: {introspection}",
+            index % 3 + 1
+        );
+        let userinfo =
+            self.https(index).get_with_bearer("/userinfo", &tokens.access).await?.expect_status(200)?.json()?;
         ensure!(userinfo["sub"] == user.id.as_str(), "node {}: {userinfo}", index % 3 + 1);
         Ok(())
     }

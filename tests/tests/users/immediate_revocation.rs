@@ -1,8 +1,8 @@
 use anyhow::{Result, ensure};
 use serde_json::json;
-use woad_tests::{PASSWORD, BrowserPage, TestUser, TokenSet, quick_or_full};
+use woad_tests::{BrowserPage, PASSWORD, TestUser, TokenSet, quick_or_full};
 
-use crate::fixture::{SCOPE, Fixture};
+use crate::fixture::{Fixture, SCOPE};
 
 /// Returns the number of rounds. Six rounds cover every combination of node and client type.
 fn rounds() -> usize {
@@ -36,7 +36,8 @@ async fn password_change_revokes_existing_tokens_and_sessions() -> Result<()> {
 async fn removed_membership_is_gone_from_introspection_userinfo_and_refreshed_tokens() -> Result<()> {
     let fixture = Fixture::new().await?;
     let user = fixture.create_user(0, "alice").await?;
-    let (kept_group, removed_group) = (fixture.scim_at(1).create_group("atlas").await?, fixture.scim_at(2).create_group("cms").await?);
+    let (kept_group, removed_group) =
+        (fixture.scim_at(1).create_group("atlas").await?, fixture.scim_at(2).create_group("cms").await?);
     fixture.scim_at(0).set_member(&kept_group, &user, true).await?;
     let application = &fixture.confidential;
     for round in 0..rounds() {
@@ -56,7 +57,8 @@ async fn assert_groups(fixture: &Fixture, tokens: &TokenSet, names: &[&str]) -> 
     for index in 0..3 {
         let introspection = fixture.introspect(index, &tokens.access).await?;
         ensure!(introspection["groups"] == json!(names), "introspection at node {}: {introspection}", index + 1);
-        let userinfo = fixture.https(index).get_with_bearer("/userinfo", &tokens.access).await?.expect_status(200)?.json()?;
+        let userinfo =
+            fixture.https(index).get_with_bearer("/userinfo", &tokens.access).await?.expect_status(200)?.json()?;
         ensure!(userinfo["groups"] == json!(names), "userinfo at node {}: {userinfo}", index + 1);
     }
     Ok(())

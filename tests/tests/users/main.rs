@@ -4,6 +4,7 @@
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
 mod device_flow;
+mod fixture;
 mod immediate_revocation;
 mod password_guessing;
 mod permissions;
@@ -11,4 +12,3 @@ mod roles;
 mod single_use;
 mod suspension;
 mod uniqueness;
-mod fixture;

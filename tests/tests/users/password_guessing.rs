@@ -3,9 +3,9 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use http::Method;
 use tokio::task::JoinSet;
-use woad_tests::{Browser, PASSWORD, BrowserPage, TestUser, eventually, parse_forms};
+use woad_tests::{Browser, BrowserPage, PASSWORD, TestUser, eventually, parse_forms};
 
-use crate::fixture::{SCOPE, Fixture};
+use crate::fixture::{Fixture, SCOPE};
 
 /// The total number of guesses.
 const GUESSES: usize = 1_000;
@@ -39,7 +39,8 @@ fn page_fingerprint(page: &BrowserPage) -> Result<(u16, String)> {
 
 /// Makes a throttled attempt. Returns the seconds that it is told to wait, and its [`page_fingerprint`] without that countdown.
 async fn throttled_attempt(fixture: &Fixture, user: &TestUser, password: &str) -> Result<(u32, (u16, String))> {
-    let (status, body) = page_fingerprint(&attempt_login(fixture, fixture.browser(), &user.user_name, password).await?)?;
+    let (status, body) =
+        page_fingerprint(&attempt_login(fixture, fixture.browser(), &user.user_name, password).await?)?;
     let (before, rest) = body.split_once("Try again in ").context("the attempt was not throttled")?;
     let (countdown, after) = rest.split_once('.').context("the countdown has no end")?;
     // A count of one may be written as a word.

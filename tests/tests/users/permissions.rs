@@ -11,7 +11,8 @@ use http::header::CONTENT_TYPE;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::{
-    HttpResponse, TestApplication, Browser, Client, Cluster, HttpsEndpoint, ClientType, TestUser, Realm, ScimClient, NodeSpec, free_address, program,
+    Browser, Client, ClientType, Cluster, HttpResponse, HttpsEndpoint, NodeSpec, Realm, ScimClient, TestApplication,
+    TestUser, find_program, free_address,
 };
 
 /// The expected responses to requests with an access token: `+` the caller has the permission, `-` the caller lacks it,
@@ -60,7 +61,11 @@ const COMMAND_MATRIX: &str = "
 const OPERATOR_TOKEN: &str = "operator-token-that-only-this-test-knows";
 
 /// Sends every request in a table as every caller, and compares the responses with the table.
-async fn check_matrix<F>(table: &str, callers: &[(&str, F)], send: impl AsyncFn(&F, &str) -> Result<char>) -> Result<()> {
+async fn check_matrix<F>(
+    table: &str,
+    callers: &[(&str, F)],
+    send: impl AsyncFn(&F, &str) -> Result<char>,
+) -> Result<()> {
     let mut lines = table.lines().filter(|line| !line.trim().is_empty());
     let header: Vec<&str> = lines.next().context("no head")?.split_whitespace().collect();
     ensure!(header.iter().copied().eq(callers.iter().map(|(name, _)| *name)), "other callers: {header:?}");
@@ -114,10 +119,14 @@ impl Fixture {
         let cluster = Cluster::start_from_specs(vec![site], 1, dir.path()).await?;
         let (realm, other) = (cluster.create_realm(0, json!({})).await?, cluster.create_other_realm(0).await?);
         let admin = &cluster.node(0)?.admin;
-        let mut body = TestApplication::registration_body("portal", ClientType::Confidential, "https://portal.test/callback");
+        let mut body =
+            TestApplication::registration_body("portal", ClientType::Confidential, "https://portal.test/callback");
         body["client"]["scope"] = "openid profile scim:read scim:write iam:self.write".into();
-        let application =
-            TestApplication::from_client(realm.create_client_from(admin, &body).await?, "https://portal.test/callback", ClientType::Confidential);
+        let application = TestApplication::from_client(
+            realm.create_client_from(admin, &body).await?,
+            "https://portal.test/callback",
+            ClientType::Confidential,
+        );
         let provisioner = ScimClient::register_client(admin, &realm).await?;
         let scim = ScimClient::connect(&cluster.node(0)?.https, &provisioner).await?;
         let operations = format!("http://{operations}");
@@ -142,7 +151,8 @@ impl Fixture {
     /// Creates a subgroup and returns its ID.
     async fn create_subgroup(&self, full_name: &str) -> Result<String> {
         let admin = &self.cluster.node(0)?.admin;
-        let created = admin.post("/v1/realms/main/groups", &json!({"full_name": full_name})).await?.expect_status(201)?.json()?;
+        let created =
+            admin.post("/v1/realms/main/groups", &json!({"full_name": full_name})).await?.expect_status(201)?.json()?;
         Ok(created["id"].as_str().context("no id")?.to_owned())
     }
 
@@ -160,7 +170,13 @@ impl Fixture {
     }
 
     /// Creates a client in the realm and returns its access token for this scope. `endpoint` is an endpoint of the realm.
-    async fn issue_client_token(&self, endpoint: &HttpsEndpoint, realm: &Realm, name: &str, scope: &str) -> Result<Option<String>> {
+    async fn issue_client_token(
+        &self,
+        endpoint: &HttpsEndpoint,
+        realm: &Realm,
+        name: &str,
+        scope: &str,
+    ) -> Result<Option<String>> {
         let body = json!({"client_id": name, "client": {
             "client_name": name, "grant_types": ["client_credentials"], "scope": scope,
         }});
@@ -213,7 +229,10 @@ async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> 
         ("client", fixture.issue_client_token(&own_realm, &fixture.realm, "client", "storage.read:/").await?),
         ("reads", fixture.issue_client_token(&own_realm, &fixture.realm, "reads", "scim:read").await?),
         ("provisions", provisioner_token.clone()),
-        ("administers", fixture.issue_client_token(&own_realm, &fixture.realm, "administers", "iam:admin.write").await?),
+        (
+            "administers",
+            fixture.issue_client_token(&own_realm, &fixture.realm, "administers", "iam:admin.write").await?,
+        ),
         ("person", fixture.issue_user_token(&user, "openid").await?),
         ("self", fixture.issue_user_token(&user, "openid iam:self.write").await?),
         ("manager", fixture.issue_user_token(&manager, "openid iam:self.write").await?),

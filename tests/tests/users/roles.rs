@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use bytes::Bytes;
 use serde_json::json;
-use woad_tests::{TestApplication, ClientType};
+use woad_tests::{ClientType, TestApplication};
 
 use crate::fixture::Fixture;
 
@@ -14,11 +14,18 @@ pub(crate) async fn assert_role_revocation_is_immediate(fixture: &Fixture) -> Re
     let admin = |index: usize| &fixture.cluster.nodes[index % 3].admin;
     let mut body = TestApplication::registration_body("console", ClientType::Confidential, CALLBACK);
     body["client"]["scope"] = "openid scim:read".into();
-    let console = TestApplication::from_client(fixture.realm.create_client_from(admin(0), &body).await?, CALLBACK, ClientType::Confidential);
+    let console = TestApplication::from_client(
+        fixture.realm.create_client_from(admin(0), &body).await?,
+        CALLBACK,
+        ClientType::Confidential,
+    );
     let reader = fixture.create_user(0, "reader").await?;
     let realm = format!("/v1/realms/{}", fixture.realm.id);
     admin(0).post(&format!("{realm}/groups"), &json!({"full_name": "readers"})).await?.expect_status(201)?;
-    admin(1).post(&format!("{realm}/roles"), &json!({"role": "reader", "group": "readers"})).await?.expect_status(200)?;
+    admin(1)
+        .post(&format!("{realm}/roles"), &json!({"role": "reader", "group": "readers"}))
+        .await?
+        .expect_status(200)?;
     let member = format!("{realm}/groups/name:readers/members/{}", reader.id);
     let mut browser = fixture.browser();
     for round in 0..3 {
@@ -27,9 +34,15 @@ pub(crate) async fn assert_role_revocation_is_immediate(fixture: &Fixture) -> Re
         let assert_everywhere = async |expected: u16| -> Result<()> {
             for index in 0..3 {
                 let endpoint = fixture.https(index);
-                let response =
-                    endpoint.send(endpoint.request(http::Method::GET, "/scim/v2/Users?count=1").bearer_auth(&token)).await?;
-                ensure!(response.status == expected, "round {round}, node {index}: {} {}", response.status, response.body);
+                let response = endpoint
+                    .send(endpoint.request(http::Method::GET, "/scim/v2/Users?count=1").bearer_auth(&token))
+                    .await?;
+                ensure!(
+                    response.status == expected,
+                    "round {round}, node {index}: {} {}",
+                    response.status,
+                    response.body
+                );
             }
             Ok(())
         };

@@ -2,9 +2,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use woad_tests::{HttpResponse, TestApplication, PrivateKeyJwtClient, TokenSet, eventually};
+use woad_tests::{HttpResponse, PrivateKeyJwtClient, TestApplication, TokenSet, eventually};
 
-use crate::fixture::{SCOPE, Fixture};
+use crate::fixture::{Fixture, SCOPE};
 
 /// The number of concurrent requests that present the same credential.
 const CONCURRENCY: usize = 50;
@@ -123,8 +123,9 @@ async fn confidential_refresh_token_has_one_successor_in_its_grace_period_and_no
     let last = won.first().context("no tokens")?;
     fixture.assert_active(0, &user, last).await?;
 
-    let over =
-        async || Some(application.refresh(fixture.https(1), &tokens.refresh).await.ok()?.status).filter(|status| *status != 200);
+    let over = async || {
+        Some(application.refresh(fixture.https(1), &tokens.refresh).await.ok()?.status).filter(|status| *status != 200)
+    };
     eventually("the grace is over", GRACE_TIMEOUT, over).await?;
     fixture.assert_revoked_everywhere(application, last).await?;
     fixture.cluster.finish().await

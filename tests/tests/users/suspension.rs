@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, ensure};
 use tokio::task::JoinSet;
 use woad_tests::{TokenSet, quick_or_full};
 
-use crate::fixture::{SCOPE, Fixture};
+use crate::fixture::{Fixture, SCOPE};
 
 /// The number of users that are suspended concurrently.
 const USER_COUNT: usize = 4;
@@ -14,7 +14,9 @@ async fn suspend_repeatedly(fixture: Arc<Fixture>, number: usize, remaining: Arc
     let user = fixture.create_user(number, &format!("person-{number}")).await?;
     let mut browser = fixture.browser();
     let mut previous: Option<TokenSet> = None;
-    while let Ok(round) = remaining.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |remaining| remaining.checked_sub(1)) {
+    while let Ok(round) =
+        remaining.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |remaining| remaining.checked_sub(1))
+    {
         let application = if round % 2 == 0 { &fixture.confidential } else { &fixture.public };
         let tokens = application.sign_in(&mut browser, fixture.https(round), &user, SCOPE).await?;
         if round % 20 == 0 {
@@ -24,7 +26,10 @@ async fn suspend_repeatedly(fixture: Arc<Fixture>, number: usize, remaining: Arc
         fixture.assert_revoked_everywhere(application, &tokens).await.with_context(|| format!("round {round}"))?;
         if let Some(previous) = &previous {
             let introspection = fixture.introspect(round, &previous.access).await?;
-            ensure!(introspection["active"] == false, "a token of before an earlier restoration came back: {introspection}");
+            ensure!(
+                introspection["active"] == false,
+                "a token of before an earlier restoration came back: {introspection}"
+            );
         }
         fixture.scim_at(round + 1).set_active(&user, true).await?;
         previous = Some(tokens);

@@ -7,9 +7,12 @@ use std::net::{IpAddr, Ipv4Addr};
 use anyhow::{Context as _, Result, bail, ensure};
 use bytes::Bytes;
 use serde_json::{Value, json};
-use woad_test_authenticator::{PasskeyAlgorithm, Passkey};
-use woad_tests::{HttpResponse, TestApplication, Browser, Client, DeviceCodes, HttpsEndpoint, ClientType, PASSWORD, BrowserPage, TestUser, TestVo};
-use woad_tests::{TestCa, WebhookServer, TokenSet, eventually, free_address};
+use woad_test_authenticator::{Passkey, PasskeyAlgorithm};
+use woad_tests::{
+    Browser, BrowserPage, Client, ClientType, DeviceCodes, HttpResponse, HttpsEndpoint, PASSWORD, TestApplication,
+    TestUser, TestVo,
+};
+use woad_tests::{TestCa, TokenSet, WebhookServer, eventually, free_address};
 
 use crate::fixture::Fixture;
 
@@ -62,7 +65,9 @@ impl AccessFixture {
         // The ports that request client certificates must be hosts of the realm too.
         let path = format!("/v1/realms/{}", realm.id);
         let mut hosts = admin.get_json(&path).await?["hosts"].as_array().context("no hosts")?.clone();
-        hosts.extend(fixture.certificate_addresses.iter().map(|endpoint| json!(format!("{}:{}", realm.host(), endpoint.port()))));
+        hosts.extend(
+            fixture.certificate_addresses.iter().map(|endpoint| json!(format!("{}:{}", realm.host(), endpoint.port()))),
+        );
         let body = json!({ "hosts": hosts }).to_string();
         admin.send("PATCH", &path, "application/json", Bytes::from(body)).await?.expect_status(200)?;
         let portal = TestApplication::register(admin, realm, "portal", ClientType::Confidential).await?;
@@ -144,8 +149,11 @@ impl AccessFixture {
                 HeldCredential::Browser(browser)
             }
             "one-time-link" => {
-                let created =
-                    admin.post(&self.user_path(user, "/set-password-link"), &json!({})).await?.expect_status(201)?.json()?;
+                let created = admin
+                    .post(&self.user_path(user, "/set-password-link"), &json!({}))
+                    .await?
+                    .expect_status(201)?
+                    .json()?;
                 let url = created["url"].as_str().context("no link")?;
                 HeldCredential::Link(url.strip_prefix(&self.fixture.realm.issuer).context("elsewhere")?.to_owned())
             }
@@ -155,7 +163,9 @@ impl AccessFixture {
                 browser.log_in(page, &user.user_name, &user.password).await?;
                 HeldCredential::Browser(browser)
             }
-            "authorization-code" => HeldCredential::Code(self.portal.obtain_code(&mut self.browser(), user, SCOPE).await?),
+            "authorization-code" => {
+                HeldCredential::Code(self.portal.obtain_code(&mut self.browser(), user, SCOPE).await?)
+            }
             "device-code" => {
                 let codes = self.portal.request_device_codes(self.endpoint(), SCOPE).await?;
                 self.portal.approve_device(&mut self.browser(), user, &codes).await?;
@@ -216,15 +226,22 @@ impl AccessFixture {
                 let page = browser.open("/account").await?;
                 Ok(matches!(page, BrowserPage::Rendered { path, .. } if path == "/account"))
             }
-            ("authorization-code", HeldCredential::Code(code)) => is_granted(&self.portal.redeem_code(endpoint, &code).await?),
-            ("device-code", HeldCredential::Device(codes)) => is_granted(&self.portal.poll_device_token(endpoint, &codes).await?),
+            ("authorization-code", HeldCredential::Code(code)) => {
+                is_granted(&self.portal.redeem_code(endpoint, &code).await?)
+            }
+            ("device-code", HeldCredential::Device(codes)) => {
+                is_granted(&self.portal.poll_device_token(endpoint, &codes).await?)
+            }
             ("access-token", HeldCredential::Tokens(tokens)) => {
-                let introspection = endpoint.introspect(&self.tool, &tokens.access).await?.expect_status(200)?.json()?;
+                let introspection =
+                    endpoint.introspect(&self.tool, &tokens.access).await?.expect_status(200)?.json()?;
                 let reply = is_granted(&endpoint.get_with_bearer("/userinfo", &tokens.access).await?)?;
                 ensure!(introspection["active"] == reply, "introspection and userinfo disagree: {introspection}");
                 Ok(reply)
             }
-            ("refresh-token", HeldCredential::Tokens(tokens)) => is_granted(&self.portal.refresh(endpoint, &tokens.refresh).await?),
+            ("refresh-token", HeldCredential::Tokens(tokens)) => {
+                is_granted(&self.portal.refresh(endpoint, &tokens.refresh).await?)
+            }
             ("token-exchange", HeldCredential::Tokens(tokens)) => {
                 let kind = "urn:ietf:params:oauth:token-type:access_token";
                 let subject = [("subject_token", tokens.access.as_str()), ("subject_token_type", kind)];
@@ -234,8 +251,10 @@ impl AccessFixture {
             ("voms-proxy", _) => self.can_get_proxy().await,
             ("vo-members", _) => {
                 let form = [("grant_type", "client_credentials"), ("scope", "voms:read")];
-                let token = TokenSet::from_response(endpoint.post_as_client("/token", &self.site, &form).await?)?.access;
-                let listed = endpoint.get_with_bearer("/voms/test.vo/members", &token).await?.expect_status(200)?.json()?;
+                let token =
+                    TokenSet::from_response(endpoint.post_as_client("/token", &self.site, &form).await?)?.access;
+                let listed =
+                    endpoint.get_with_bearer("/voms/test.vo/members", &token).await?.expect_status(200)?.json()?;
                 let members = listed["members"].as_array().context("no members")?;
                 Ok(members.iter().any(|member| member["user"] == user.id.as_str()))
             }
@@ -268,7 +287,9 @@ impl AccessFixture {
 async fn user_suspended_on_one_node_has_no_access_on_another() -> Result<()> {
     let access = AccessFixture::new().await?;
     let alice = access.fixture.alice.clone();
-    let is_loaded = async || access.has_access("certificate", &alice, HeldCredential::Nothing).await.ok().filter(|granted| *granted);
+    let is_loaded = async || {
+        access.has_access("certificate", &alice, HeldCredential::Nothing).await.ok().filter(|granted| *granted)
+    };
     eventually("the authorities are read", CA_LOAD_TIMEOUT, is_loaded).await?;
     // That method needs another server: see tests/tests/identity_sources.
     for (number, method) in ACCESS_METHODS.lines().filter(|method| *method != "provider").enumerate() {
@@ -276,14 +297,16 @@ async fn user_suspended_on_one_node_has_no_access_on_another() -> Result<()> {
         let user = if method.starts_with("certificate") || method.starts_with("vo") {
             alice.clone()
         } else {
-            TestUser::create(&access.fixture.cluster.nodes[0].admin, &access.fixture.realm, &format!("person-{number}")).await?
+            TestUser::create(&access.fixture.cluster.nodes[0].admin, &access.fixture.realm, &format!("person-{number}"))
+                .await?
         };
         let held = access.prepare(method, &user).await.with_context(|| format!("preparing {method}"))?;
         let is_allowed = access.has_access(method, &user, held).await.with_context(|| method.to_owned())?;
         ensure!(is_allowed, "nobody gets through by {method}");
         let held = access.prepare(method, &user).await.with_context(|| format!("preparing {method} again"))?;
         access.run_user_action(&user, "/suspend").await?;
-        let is_allowed = access.has_access(method, &user, held).await.with_context(|| format!("{method}, suspended"))?;
+        let is_allowed =
+            access.has_access(method, &user, held).await.with_context(|| format!("{method}, suspended"))?;
         ensure!(!is_allowed, "somebody who is suspended gets through by {method}");
         access.run_user_action(&user, "/restore").await?;
     }
@@ -295,7 +318,9 @@ async fn user_removed_from_the_identity_source_has_no_access() -> Result<()> {
     let access = AccessFixture::new().await?;
     let (alice, first_node) =
         (TestUser { password: PASSWORD.to_owned(), ..access.fixture.alice.clone() }, &access.fixture.cluster.nodes[0]);
-    let is_loaded = async || access.has_access("certificate", &alice, HeldCredential::Nothing).await.ok().filter(|granted| *granted);
+    let is_loaded = async || {
+        access.has_access("certificate", &alice, HeldCredential::Nothing).await.ok().filter(|granted| *granted)
+    };
     eventually("the authorities are read", CA_LOAD_TIMEOUT, is_loaded).await?;
     let (dir, ca, address) = (tempfile::tempdir()?, TestCa::new()?, free_address()?);
     let endpoint = WebhookServer::start(address, &ca, dir.path(), std::time::Duration::ZERO).await?;
@@ -319,7 +344,9 @@ async fn user_removed_from_the_identity_source_has_no_access() -> Result<()> {
     // These need a provider or a local password: see tests/tests/identity_sources.
     let skipped = ["provider", "pending-sign-in", "one-time-link", "password-change"];
     // The passkey comes last, because the other methods would then ask for it.
-    for method in ACCESS_METHODS.lines().filter(|method| !skipped.contains(method) && *method != "passkey").chain(["passkey"]) {
+    for method in
+        ACCESS_METHODS.lines().filter(|method| !skipped.contains(method) && *method != "passkey").chain(["passkey"])
+    {
         endpoint.respond_with(200, &record);
         if method == "vo-members" {
             ensure!(access.can_get_proxy().await?, "a successful lookup does not lift the block");
@@ -332,7 +359,10 @@ async fn user_removed_from_the_identity_source_has_no_access() -> Result<()> {
         if ["access-token", "vo-members"].contains(&method) {
             access.portal.refresh(&first_node.https, &job.refresh).await?.expect_status(400)?;
         }
-        ensure!(!access.has_access(method, &alice, held).await.context(method)?, "a user who left gets through by {method}");
+        ensure!(
+            !access.has_access(method, &alice, held).await.context(method)?,
+            "a user who left gets through by {method}"
+        );
     }
 
     // A disabled source is treated as down.
@@ -340,7 +370,11 @@ async fn user_removed_from_the_identity_source_has_no_access() -> Result<()> {
     let held = access.prepare("passkey", &alice).await?;
     let path = format!("/v1/realms/{}/identity-managers/hr", access.fixture.realm.id);
     let off = json!({ "settings": { "enabled": "false", "keep_for": "0" }, "untested": true }).to_string();
-    access.fixture.cluster.nodes[2].admin.send("PATCH", &path, "application/json", off.into()).await?.expect_status(200)?;
+    access.fixture.cluster.nodes[2]
+        .admin
+        .send("PATCH", &path, "application/json", off.into())
+        .await?
+        .expect_status(200)?;
     ensure!(!access.has_access("passkey", &alice, held).await?, "a passkey works without its source");
     access.fixture.cluster.finish().await
 }
@@ -350,20 +384,25 @@ async fn under_an_mfa_rule_a_certificate_alone_gives_an_administrator_no_permiss
     let access = AccessFixture::new().await?;
     let (admin, realm) = (&access.fixture.cluster.nodes[2].admin, &access.fixture.realm);
     let alice = TestUser { password: PASSWORD.to_owned(), ..access.fixture.alice.clone() };
-    let is_loaded = async || access.has_access("certificate", &alice, HeldCredential::Nothing).await.ok().filter(|in_| *in_);
+    let is_loaded =
+        async || access.has_access("certificate", &alice, HeldCredential::Nothing).await.ok().filter(|in_| *in_);
     eventually("the authorities are read", CA_LOAD_TIMEOUT, is_loaded).await?;
     let patch = async |path: &str, body: Value| {
         admin.send("PATCH", path, "application/json", body.to_string().into()).await?.expect_status(200)
     };
     patch(&format!("/v1/realms/{}/clients/tool", realm.id), json!({ "scope": "iam:admin.write" })).await?;
-    let granted =
-        admin.send("PUT", &access.user_path(&alice, "/authorities/administrator"), "application/json", Bytes::new()).await?;
+    let granted = admin
+        .send("PUT", &access.user_path(&alice, "/authorities/administrator"), "application/json", Bytes::new())
+        .await?;
     ensure!(is_granted(&granted)?);
     access.register_passkey(&alice).await?;
     let remove_factors = async || {
         let kind = "urn:x-woad:token-type:tls-certificate";
         let form = [("grant_type", EXCHANGE), ("subject_token_type", kind), ("scope", "iam:admin.write")];
-        let token = TokenSet::from_response(access.certificate_endpoint()?.post_as_client("/token", &access.tool, &form).await?)?.access;
+        let token = TokenSet::from_response(
+            access.certificate_endpoint()?.post_as_client("/token", &access.tool, &form).await?,
+        )?
+        .access;
         let path = format!("/iam/authenticator-app/reset/{}", alice.id);
         access.endpoint().send(access.endpoint().request(http::Method::DELETE, &path).bearer_auth(token)).await
     };

@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use tempfile::TempDir;
 use tokio::process::Command;
-use woad_tests::{TestVo, eventually, skip_test, quick_or_full};
+use woad_tests::{TestVo, eventually, quick_or_full, skip_test};
 
 use crate::fixture::Fixture;
 
@@ -78,7 +78,8 @@ async fn the_clients_of_grid_sites_are_served_at_a_follower() -> Result<()> {
     let followers: Vec<u16> = (0..3).filter(|index| *index != leader).map(|index| fixture.ports[index]).collect();
     // Each Java client process exits before the optimising compiler pays off.
     let short_lived = [("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")];
-    run_acceptance_script(followers[0], quick_or_full(CheckSet::Reduced, CheckSet::All), &short_lived, "at a follower").await?;
+    run_acceptance_script(followers[0], quick_or_full(CheckSet::Reduced, CheckSet::All), &short_lived, "at a follower")
+        .await?;
     if quick_or_full(false, true) {
         run_acceptance_script(followers[1], CheckSet::All, &[], "at the other follower").await?;
         let settings = tempfile::NamedTempFile::new()?;
@@ -90,7 +91,9 @@ async fn the_clients_of_grid_sites_are_served_at_a_follower() -> Result<()> {
         run_acceptance_script(fixture.ports[leader], CheckSet::All, &variables, "by TLS 1.2 at the leader").await?;
         let port = followers[0];
         let during_failover =
-            tokio::spawn(async move { run_acceptance_script(port, CheckSet::All, &[], "while the leader is killed").await });
+            tokio::spawn(
+                async move { run_acceptance_script(port, CheckSet::All, &[], "while the leader is killed").await },
+            );
         tokio::time::sleep(Duration::from_secs(5)).await;
         fixture.cluster.nodes[leader].kill().await?;
         during_failover.await??;

@@ -7,7 +7,7 @@ use anyhow::Result;
 use serde_json::json;
 use tempfile::TempDir;
 use tokio::net::TcpStream;
-use woad_tests::{Cluster, TestUser, Realm, NodeSpec, TestVo, eventually, free_address};
+use woad_tests::{Cluster, NodeSpec, Realm, TestUser, TestVo, eventually, free_address};
 
 /// Nodes check for new VOs twice a second.
 const LISTEN_TIMEOUT: Duration = Duration::from_secs(10);

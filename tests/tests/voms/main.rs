@@ -3,6 +3,6 @@
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
-mod clients;
 mod access_methods;
+mod clients;
 mod fixture;

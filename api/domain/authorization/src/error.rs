@@ -4,7 +4,7 @@ use woad_identity::app_role::InvalidRoleNameError;
 use woad_identity::policy_set::KEPT_VERSIONS;
 use woad_identity::references::Referrers;
 use woad_identity::step::OperationError;
-use woad_identity::{ErrorClass, ClassifiedError};
+use woad_identity::{ClassifiedError, ErrorClass};
 
 /// The result of an operation of this crate.
 pub type AuthorizationResult<T> = Result<T, OperationError>;
@@ -70,12 +70,16 @@ pub enum AuthorizationError {
     #[error("{0} needs approval, so {1}, which includes it, has to need approval too")]
     ApprovalBypassedByRole(String, String),
     /// A single administrator would undo what requires two.
-    #[error("only an operator may delete a role that needs approval, remove that requirement, or include the role in \
-        an existing role")]
+    #[error(
+        "only an operator may delete a role that needs approval, remove that requirement, or include the role in \
+        an existing role"
+    )]
     OperatorRequired,
     /// The proposal and the approval do not come from two different users.
-    #[error("this role must be proposed by one administrator and approved by another, each signed in as a user; \
-        administrators cannot approve their own role")]
+    #[error(
+        "this role must be proposed by one administrator and approved by another, each signed in as a user; \
+        administrators cannot approve their own role"
+    )]
     SecondAdministratorRequired,
     /// A file of a policy set is invalid. Holds the file's name and the reason.
     #[error("{0}: {1}")]

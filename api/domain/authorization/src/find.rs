@@ -1,14 +1,14 @@
 //! Resolves the users, groups and clients that a request refers to, and checks the caller's permissions.
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
-use woad_identity::access::{self, WriteAccess, Permission};
+use woad_identity::access::{self, Permission, WriteAccess};
 use woad_identity::client::Clients;
 use woad_identity::role::RoleHolder;
 use woad_identity::text::{to_single_line, trim};
 use woad_identity::user::Users;
 use woad_identity::{Caller, ClientId, GroupId, RealmId, UserId, domain};
 
-use crate::error::{AuthorizationResult, AuthorizationError};
+use crate::error::{AuthorizationError, AuthorizationResult};
 
 /// Maximum number of characters of request input that an error repeats.
 const MAX_QUOTED_CHARS: usize = 100;
@@ -20,13 +20,27 @@ pub fn truncate_for_error(text: &str) -> String {
 }
 
 /// Checks that the caller has a permission, and that the cluster level supports this crate's tables.
-pub fn authorize<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, permission: Permission) -> AuthorizationResult<WriteAccess<'a>> {
+pub fn authorize<'a>(
+    read: &impl Read,
+    realm: &'a RealmId,
+    caller: &'a Caller,
+    permission: Permission,
+) -> AuthorizationResult<WriteAccess<'a>> {
     let write_access = access::authorize(read, realm, caller, permission)?;
-    if read.level() < ClusterLevel::RELEASE_0_3 { AuthorizationError::UpgradeNotFinalised.into_result() } else { Ok(write_access) }
+    if read.level() < ClusterLevel::RELEASE_0_3 {
+        AuthorizationError::UpgradeNotFinalised.into_result()
+    } else {
+        Ok(write_access)
+    }
 }
 
 /// Returns whether the caller has a permission. Not for permissions over a specific user.
-pub fn has_permission(read: &impl Read, realm: &RealmId, caller: &Caller, permission: Permission) -> Result<bool, AbortError> {
+pub fn has_permission(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: &Caller,
+    permission: Permission,
+) -> Result<bool, AbortError> {
     Ok(access::check_permissions(read, realm, caller, &[permission])? == [true])
 }
 
@@ -55,7 +69,12 @@ pub fn client(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationRes
 }
 
 /// Resolves the user or group that a request specifies by ID or name. Requires permission to read the realm.
-pub fn resolve_holder(read: &impl Read, realm: &RealmId, holder_ref: (Option<&str>, Option<&str>), caller: &Caller) -> AuthorizationResult<RoleHolder> {
+pub fn resolve_holder(
+    read: &impl Read,
+    realm: &RealmId,
+    holder_ref: (Option<&str>, Option<&str>),
+    caller: &Caller,
+) -> AuthorizationResult<RoleHolder> {
     access::authorize(read, realm, caller, Permission::ReadRealm)?;
     match holder_ref {
         (Some(text), None) => Ok(RoleHolder::User(user(read, realm, text)?.key.1)),

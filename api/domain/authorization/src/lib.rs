@@ -12,10 +12,10 @@
 #[cfg(test)]
 extern crate self as woad_authorization;
 
+mod error;
 pub mod find;
 pub mod organisation;
 pub mod policy;
-mod error;
 pub mod report;
 pub mod review;
 pub mod role;
@@ -25,5 +25,5 @@ pub mod time;
 #[cfg(test)]
 mod testing;
 
+pub use error::{AuthorizationError, AuthorizationResult};
 pub use find::resolve_holder;
-pub use error::{AuthorizationResult, AuthorizationError};

@@ -10,11 +10,11 @@ use serde_json::{Value, json};
 use woad_identity::access::Permission;
 use woad_identity::organisation::{self, Organisation, Organisations, OrganisationsOfRealm};
 use woad_identity::step::TransactionStep as _;
-use woad_identity::{Caller, SourceId, RealmId, domain, identity_source, realm, text};
+use woad_identity::{Caller, RealmId, SourceId, domain, identity_source, realm, text};
 use woad_identity_sources::SourceChange;
 
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
-use crate::error::{AuthorizationResult, AuthorizationError};
 
 const MAX_ORGANISATIONS: usize = 1_000;
 const MAX_DOMAINS: usize = 50;
@@ -37,7 +37,13 @@ pub struct SetOrganisationRequest {
 }
 
 /// Turns a group into an organisation, or replaces the organisation's settings.
-pub fn set(tx: &mut Tx<'_>, realm: &RealmId, group: &str, fields: &SetOrganisationRequest, caller: &Caller) -> AuthorizationResult<()> {
+pub fn set(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    group: &str,
+    fields: &SetOrganisationRequest,
+    caller: &Caller,
+) -> AuthorizationResult<()> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     let group = find::group(tx, realm, group)?;
     let old = organisation::get(tx, realm, group)?.map(|stored| stored.row);
@@ -50,7 +56,12 @@ pub fn set(tx: &mut Tx<'_>, realm: &RealmId, group: &str, fields: &SetOrganisati
     let mut row = Organisation { name: text::trim(&fields.name).to_owned(), ..Organisation::default() };
     text::validate(&row.name, 1, MAX_NAME).map_err(|error| AuthorizationError::invalid_field("name", error))?;
     for given in &fields.domains {
-        let invalid_domain = || AuthorizationError::invalid_field("domains", format!("{:?} is not a domain name such as example.org", find::truncate_for_error(given)));
+        let invalid_domain = || {
+            AuthorizationError::invalid_field(
+                "domains",
+                format!("{:?} is not a domain name such as example.org", find::truncate_for_error(given)),
+            )
+        };
         let domain = organisation::parse_domain(given).ok_or_else(invalid_domain)?;
         if organisation::find_by_domain(tx, realm, &domain)?.is_some_and(|other| other.key.1 != group) {
             return AuthorizationError::TakenByOtherOrganisation(domain).into_result();
@@ -60,11 +71,19 @@ pub fn set(tx: &mut Tx<'_>, realm: &RealmId, group: &str, fields: &SetOrganisati
     row.domains.sort();
     row.domains.dedup();
     if let Some(source_id) = &fields.identity_manager {
-        let found = SourceId::parse(text::trim(source_id)).ok().map(|id| identity_source::get(tx, realm, &id)).transpose()?;
-        row.source = found.flatten().ok_or_else(|| AuthorizationError::SourceNotFound(find::truncate_for_error(source_id)))?.key.1.to_string();
+        let found =
+            SourceId::parse(text::trim(source_id)).ok().map(|id| identity_source::get(tx, realm, &id)).transpose()?;
+        row.source = found
+            .flatten()
+            .ok_or_else(|| AuthorizationError::SourceNotFound(find::truncate_for_error(source_id)))?
+            .key
+            .1
+            .to_string();
     }
     row.logo = match &fields.logo {
-        Some(text) => BASE64_STANDARD.decode(text).map_err(|_| AuthorizationError::invalid_field("logo", "must be in Base64"))?,
+        Some(text) => {
+            BASE64_STANDARD.decode(text).map_err(|_| AuthorizationError::invalid_field("logo", "must be in Base64"))?
+        }
         None => old.as_ref().map(|old| old.logo.clone()).unwrap_or_default(),
     };
     if !row.logo.is_empty() {
@@ -82,14 +101,23 @@ pub fn set(tx: &mut Tx<'_>, realm: &RealmId, group: &str, fields: &SetOrganisati
 
 /// Deletes an organisation, and disables its identity source unless `keep_source` is set. The group and all accounts
 /// are kept. The `stranded` report shows in advance which users could no longer sign in.
-pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, group: &str, keep_source: bool, caller: &Caller) -> AuthorizationResult<()> {
+pub fn delete(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    group: &str,
+    keep_source: bool,
+    caller: &Caller,
+) -> AuthorizationResult<()> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
-    let old = organisation::get(tx, realm, find::group(tx, realm, group)?)?.ok_or(AuthorizationError::NotAnOrganisation)?;
+    let old =
+        organisation::get(tx, realm, find::group(tx, realm, group)?)?.ok_or(AuthorizationError::NotAnOrganisation)?;
     if let (Ok(id), false) = (SourceId::parse(&old.row.source), keep_source)
         && identity_source::get(tx, realm, &id)?.is_some()
     {
-        let change =
-            SourceChange { values: [("enabled".to_owned(), Some("false".to_owned().into()))].into(), ..SourceChange::default() };
+        let change = SourceChange {
+            values: [("enabled".to_owned(), Some("false".to_owned().into()))].into(),
+            ..SourceChange::default()
+        };
         woad_identity_sources::save(tx, (realm, &id), &change, caller).into_result()?;
     }
     tx.delete::<Organisations>(&old.key)?;

@@ -3,11 +3,13 @@
 //!
 //! There can be 10⁵ of them, too many for the transaction that makes them obsolete.
 
-use raft_store_core::{AbortError, EvaluatedTx, Key as _, ClusterLevel, Read as _, StoredRecord, Table, Tx, TxDecision};
+use raft_store_core::{
+    AbortError, ClusterLevel, EvaluatedTx, Key as _, Read as _, StoredRecord, Table, Tx, TxDecision,
+};
 use woad_identity::RealmId;
-use woad_identity::app_role::{RoleAssignments, CatalogueCache};
+use woad_identity::app_role::{CatalogueCache, RoleAssignments};
 use woad_identity::policy_set::{KEPT_VERSIONS, PolicyFiles, PolicySets, PolicyVersions};
-use woad_identity::subscription::{SubscriptionsOfRealm, ProvisionedUsers};
+use woad_identity::subscription::{ProvisionedUsers, SubscriptionsOfRealm};
 
 use woad_identity::subscription::ledger_key;
 

@@ -5,9 +5,9 @@ use std::ops::Deref;
 use raft_store_core::{Read as _, Revision, Tx, TxDecision, View};
 use serde_json::Value;
 use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::group::{self, NewGroup, MembershipPeriod};
-use woad_identity::restore::{self, RestorePlan, RestoreInfo};
-use woad_identity::role::{RoleHolder, Role};
+use woad_identity::group::{self, MembershipPeriod, NewGroup};
+use woad_identity::restore::{self, RestoreInfo, RestorePlan};
+use woad_identity::role::{Role, RoleHolder};
 use woad_identity::step::OperationError;
 use woad_identity::user::Provenance;
 use woad_identity::{Caller, ClientId, GroupId, UserId, session};
@@ -15,8 +15,8 @@ pub(crate) use woad_test_realm::vo;
 use woad_test_realm::{NOW_MS, TestRealm, cheap_password_hash};
 
 use woad_authorization::AuthorizationResult;
-use woad_authorization::report::{self, RunningReport, ReportTable};
-use woad_authorization::role::{self, RoleSettings, RoleName};
+use woad_authorization::report::{self, ReportTable, RunningReport};
+use woad_authorization::role::{self, RoleName, RoleSettings};
 
 /// Administrators.
 pub(crate) const ADA: UserId = UserId([0xa1; 16]);
@@ -76,7 +76,8 @@ pub(crate) fn assert_rejected<T: std::fmt::Debug>(result: Result<T, String>, exp
 
 /// Returns the cells of the given columns, with each row joined into one string, sorted.
 pub(crate) fn cells(table: &ReportTable, columns: &[&str]) -> Vec<String> {
-    let cell = |row: &[Value], name: &str| match &row[table.columns.iter().position(|column| *column == name).unwrap()] {
+    let cell = |row: &[Value], name: &str| match &row[table.columns.iter().position(|column| *column == name).unwrap()]
+    {
         Value::String(text) => text.clone(),
         Value::Null => "-".to_owned(),
         other => other.to_string(),
@@ -93,9 +94,9 @@ impl Fixture {
         for (id, name) in [(ADA, "ada"), (OLAF, "olaf"), (HELEN, "helen"), (MIRA, "mira"), (BEN, "ben")] {
             fixture.insert_user(id, name, name, Some(&cheap_password_hash()));
         }
-        for (id, role) in [(ADA, Role::Administrator), (OLAF, Role::Administrator), (HELEN, Role::UserAdministrator)]
-        {
-            fixture.run_operation(|tx| woad_identity::role::grant(tx, &vo(), role, RoleHolder::User(id), None, &root()));
+        for (id, role) in [(ADA, Role::Administrator), (OLAF, Role::Administrator), (HELEN, Role::UserAdministrator)] {
+            fixture
+                .run_operation(|tx| woad_identity::role::grant(tx, &vo(), role, RoleHolder::User(id), None, &root()));
         }
         fixture.create_client("wiki");
         fixture.create_client("batch");
@@ -138,7 +139,10 @@ impl Fixture {
             scope: Some("storage.read:/ compute.create".into()),
             ..ClientPatch::default()
         };
-        self.insert_client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
+        self.insert_client(
+            "vo",
+            &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false },
+        );
     }
 
     /// Creates `count` more users, named `p0`, `p1` and so on.
@@ -154,7 +158,11 @@ impl Fixture {
     /// Signs the user in and returns them as a caller.
     pub(crate) fn caller(&self, user_name: &str) -> Caller {
         let hash = self.sign_in_user(user_name).hash();
-        Caller::session(&self.memory.with_view(|view| session::validate(view, &vo(), &hash)).unwrap().unwrap(), None, "r1")
+        Caller::session(
+            &self.memory.with_view(|view| session::validate(view, &vo(), &hash)).unwrap().unwrap(),
+            None,
+            "r1",
+        )
     }
 
     /// Runs `change` in a transaction and commits it unless it fails.
@@ -219,7 +227,12 @@ impl Fixture {
         report.into_table()
     }
 
-    pub(crate) fn begin_report(&self, name: &str, parameters: &[(&str, &str)], caller: &Caller) -> Result<RunningReport, String> {
+    pub(crate) fn begin_report(
+        &self,
+        name: &str,
+        parameters: &[(&str, &str)],
+        caller: &Caller,
+    ) -> Result<RunningReport, String> {
         self.read(|view| report::start(view, &vo(), name, &parameters.iter().copied().collect(), caller))
     }
 

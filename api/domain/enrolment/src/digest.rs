@@ -15,11 +15,11 @@ use woad_identity::registration::{self, RegistrationRequest, RequestStatus};
 use woad_identity::restore::incarnation_of;
 use woad_identity::text::{fold, mailbox};
 use woad_identity::user::Users;
-use woad_identity::{RealmId, domain, group_request as requests, email_cursor, realm};
+use woad_identity::{RealmId, domain, email_cursor, group_request as requests, realm};
 
+use crate::email::{EmailKind, EmailRecipient, EmailRequest, absolute_url, send};
 use crate::forgotten_password::is_available;
 use crate::group_request::{display_name, list_approvers, list_responsible_users};
-use crate::email::{EmailKind, EmailRequest, EmailRecipient, absolute_url, send};
 use crate::list_offered_groups;
 use crate::recipients::approver_recipients;
 
@@ -54,15 +54,18 @@ fn cursor_name(address: &str) -> String {
 pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<ApproverDigest>, AbortError> {
     let mut digests: BTreeMap<String, ApproverDigest> = BTreeMap::new();
     let incarnation = incarnation_of(view.revision());
-    let mut add = |recipient: EmailRecipient, (since, revision): (u64, Revision), label: String, is_registration: bool| {
-        let digest = digests.entry(mailbox::key(&recipient.address)).or_insert_with(|| ApproverDigest { recipient, ..ApproverDigest::default() });
-        digest.registrations += usize::from(is_registration);
-        digest.group_requests += usize::from(!is_registration);
-        digest.pending.push((since, label));
-        if incarnation_of(revision) == incarnation {
-            digest.newest_ms = digest.newest_ms.max(since);
-        }
-    };
+    let mut add =
+        |recipient: EmailRecipient, (since, revision): (u64, Revision), label: String, is_registration: bool| {
+            let digest = digests
+                .entry(mailbox::key(&recipient.address))
+                .or_insert_with(|| ApproverDigest { recipient, ..ApproverDigest::default() });
+            digest.registrations += usize::from(is_registration);
+            digest.group_requests += usize::from(!is_registration);
+            digest.pending.push((since, label));
+            if incarnation_of(revision) == incarnation {
+                digest.newest_ms = digest.newest_ms.max(since);
+            }
+        };
     for request in registration::list(view, &realm.key, RequestStatus::Confirmed)? {
         for recipient in approver_recipients(realm, &list_registration_approvers(view, realm, &request.row)?) {
             add(recipient, (request.row.changed_ms, request.revision), request.row.full_name(), true);
@@ -78,14 +81,21 @@ pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<App
         let approvers = list_approvers(view, &realm.key, &request.row)?;
         // No approvers means that there is nothing left to decide.
         for recipient in if approvers.is_empty() { Vec::new() } else { approver_recipients(realm, &approvers) } {
-            add(recipient, (request.row.created_ms, request.revision), format!("{}: {group}", display_name(&user.row)), false);
+            add(
+                recipient,
+                (request.row.created_ms, request.revision),
+                format!("{}: {group}", display_name(&user.row)),
+                false,
+            );
         }
     }
     let mut due = Vec::new();
     for digest in digests.into_values() {
         let cursor = email_cursor::get(view, &realm.key, &cursor_name(&digest.recipient.address))?;
         let interval_ms = u64::try_from(MIN_INTERVAL.as_millis()).unwrap_or(u64::MAX);
-        let is_notified = |cursor: EmailCursor| digest.newest_ms <= cursor.through || cursor.at_ms.saturating_add(interval_ms) > view.now().0;
+        let is_notified = |cursor: EmailCursor| {
+            digest.newest_ms <= cursor.through || cursor.at_ms.saturating_add(interval_ms) > view.now().0
+        };
         if digest.newest_ms != 0 && !cursor.is_some_and(is_notified) {
             due.push(digest);
         }
@@ -114,7 +124,12 @@ fn list_registration_approvers(
 ///
 /// # Errors
 /// When storage fails.
-pub fn send_digest(tx: &mut Tx<'_>, realm: &RealmId, digest: &ApproverDigest, random: [u8; 10]) -> Result<TxDecision<bool>, AbortError> {
+pub fn send_digest(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    digest: &ApproverDigest,
+    random: [u8; 10],
+) -> Result<TxDecision<bool>, AbortError> {
     let Some(realm) = realm::get(tx, realm)? else { return Ok(TxDecision::NoWrite(true)) };
     let (cursor_key, newest_ms) = (cursor_name(&digest.recipient.address), digest.newest_ms);
     if email_cursor::get(tx, &realm.key, &cursor_key)?.is_some_and(|cursor| cursor.through >= newest_ms) {
@@ -146,7 +161,7 @@ pub fn send_digest(tx: &mut Tx<'_>, realm: &RealmId, digest: &ApproverDigest, ra
 
 #[cfg(test)]
 mod tests {
-    use woad_identity::outbox::{self, MessageKind, OutboxMessage, MessageState};
+    use woad_identity::outbox::{self, MessageKind, MessageState, OutboxMessage};
     use woad_identity::realm::{RealmPatch, SettingsPatch};
     use woad_identity::registration::RegistrationRequests;
     use woad_identity::user::{Authority, set_authority};
@@ -200,7 +215,10 @@ mod tests {
     fn queued_emails(fixture: &TestRealm) -> Vec<(OutboxMessage, String)> {
         let read = fixture.memory.with_view(|view| {
             let found = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
-            found.iter().map(|email| outbox::load_entry(view, &email.key, &Caller::system())).collect::<Result<Vec<_>, _>>()
+            found
+                .iter()
+                .map(|email| outbox::load_entry(view, &email.key, &Caller::system()))
+                .collect::<Result<Vec<_>, _>>()
         });
         let entry = read.unwrap().into_iter().flatten();
         entry.map(|entry| (entry.message.row, format!("{:?}", entry.content.map(email_text)))).collect()

@@ -6,7 +6,7 @@ use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
 use woad_identity::{Caller, TxResult, pending};
 
-use crate::email::{self, EmailKind, EmailRequest, EmailRecipient, may_cause_mail, send};
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, may_cause_mail, send};
 
 /// An error from sending the confirmation link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -38,7 +38,9 @@ pub fn send_link(
         Ok(sign_in) if pending::needs_email_confirmation(tx, realm, &sign_in)? => sign_in,
         _ => return reject(FactorLinkError::NoPendingSignIn),
     };
-    let Some(recipient) = EmailRecipient::from_user(&sign_in.user.row) else { return reject(FactorLinkError::EmailUnavailable) };
+    let Some(recipient) = EmailRecipient::from_user(&sign_in.user.row) else {
+        return reject(FactorLinkError::EmailUnavailable);
+    };
     if !may_cause_mail(tx, &realm.key, &recipient.address, caller.ip())? {
         return reject(FactorLinkError::RateLimited);
     }

@@ -12,9 +12,9 @@ use woad_identity::link::{self, LinkKind};
 use woad_identity::outbox;
 use woad_identity::realm::{Realm, Realms};
 use woad_identity::user::Users;
-use woad_identity::{Caller, TxResult, RealmId, domain, text};
+use woad_identity::{Caller, RealmId, TxResult, domain, text};
 
-use crate::email::{LinkRandomness, EmailKind, EmailRequest, EmailRecipient, absolute_url, may_cause_mail, send};
+use crate::email::{EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, may_cause_mail, send};
 
 /// The lifetime of the link. It is short because the link is as good as the password and stays in a mailbox.
 pub const LINK_LIFETIME: Duration = link::MAX_LIFETIME;
@@ -94,18 +94,31 @@ fn send_reset_link(
         let provider = source.row.display_name().unwrap_or(source.key.1.as_str());
         let values =
             json!({ "user": user.row.user_name, "provider": provider, "link": absolute_url(&realm.row, "/login") });
-        let email_request = EmailRequest { kind: EmailKind::ExternalSignIn, recipient: &recipient, values, topic: &topic, valid_until: None };
+        let email_request = EmailRequest {
+            kind: EmailKind::ExternalSignIn,
+            recipient: &recipient,
+            values,
+            topic: &topic,
+            valid_until: None,
+        };
         let _ = send(tx, realm, &email_request, randomness.message)?;
         return Ok(false);
     }
     let (kind, token_and_lifetime) = (LinkKind::ForgottenPassword, (randomness.token.hash(), LINK_LIFETIME));
     // Only the owner of the mailbox sees the link, so the requester needs no permission.
-    let created = link::create(tx, &realm.key, user.key.1, kind, token_and_lifetime, &domain::elevated_caller(caller))?.into_inner();
+    let created = link::create(tx, &realm.key, user.key.1, kind, token_and_lifetime, &domain::elevated_caller(caller))?
+        .into_inner();
     let Ok(created) = created else { return Ok(false) };
     let url = absolute_url(&realm.row, &format!("/link/{}", randomness.token.reveal()));
     let values = json!({ "user": user.row.user_name, "link": url, "minutes": LINK_LIFETIME.as_secs() / 60 });
     let email_kind = EmailKind::ForgottenPassword;
-    let email_request = EmailRequest { kind: email_kind, recipient: &recipient, values, topic: &topic, valid_until: Some(created.expires) };
+    let email_request = EmailRequest {
+        kind: email_kind,
+        recipient: &recipient,
+        values,
+        topic: &topic,
+        valid_until: Some(created.expires),
+    };
     // An imported address may be undeliverable. The requester must not learn that.
     let _ = send(tx, realm, &email_request, randomness.message)?;
     Ok(true)
@@ -115,7 +128,7 @@ fn send_reset_link(
 mod tests {
     use woad_identity::UserId;
     use woad_identity::opaque::TokenHash;
-    use woad_identity::outbox::{MessageContent, MessageKind, EmailContent, MessageState};
+    use woad_identity::outbox::{EmailContent, MessageContent, MessageKind, MessageState};
     use woad_identity::realm::{self, RealmPatch, SettingsPatch};
     use woad_test_realm::{ANNA, TestRealm, cheap_password_hash, vo};
 
@@ -147,10 +160,15 @@ mod tests {
     fn queued_emails(fixture: &TestRealm) -> Vec<EmailContent> {
         let read = fixture.memory.with_view(|view| {
             let queued = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
-            queued.iter().map(|email| outbox::load_entry(view, &email.key, &Caller::system())).collect::<Result<Vec<_>, _>>()
+            queued
+                .iter()
+                .map(|email| outbox::load_entry(view, &email.key, &Caller::system()))
+                .collect::<Result<Vec<_>, _>>()
         });
         let content = read.unwrap().into_iter().flatten().filter_map(|entry| entry.content);
-        content.map(|content| if let MessageContent::Email(email) = content { email } else { panic!("a webhook") }).collect()
+        content
+            .map(|content| if let MessageContent::Email(email) = content { email } else { panic!("a webhook") })
+            .collect()
     }
 
     fn count_audit_events(fixture: &TestRealm) -> u64 {
@@ -169,7 +187,8 @@ mod tests {
         let [email] = queued_emails(&fixture).try_into().unwrap();
         assert_eq!((email.to.as_str(), email.subject.as_str()), ("anna@example.org", "A new password at vo"));
         let (hash, anonymous) = (extract_link_token(&email), Caller::anonymous(None, "r2"));
-        let redeem = || fixture.memory.run(|tx| link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &anonymous)).unwrap();
+        let redeem =
+            || fixture.memory.run(|tx| link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &anonymous)).unwrap();
         assert_eq!((redeem(), redeem()), (Ok(ANNA), Err(link::InvalidLinkError)));
         let verified =
             fixture.memory.with_view(|view| Ok(domain::user::get(view, &vo(), ANNA)?.unwrap().row.emails[0].verified));
@@ -181,10 +200,17 @@ mod tests {
         const UNA: UserId = UserId([2; 16]);
         let (fixture, system) = (new_fixture("en"), Caller::system());
         fixture.insert_user(UNA, "una", "", None);
-        let allow = |value| fixture.assign_to_oidc_source(UNA, &[("name", "The University"), ("local_passwords", value)]);
-        let set =
-            || fixture.memory.run(|tx| woad_identity::password::set(tx, &vo(), UNA, &cheap_password_hash(), &system)).unwrap();
-        let is_valid = |email: &EmailContent| fixture.memory.with_view(|view| link::validate(view, &vo(), &extract_link_token(email))).unwrap().is_ok();
+        let allow =
+            |value| fixture.assign_to_oidc_source(UNA, &[("name", "The University"), ("local_passwords", value)]);
+        let set = || {
+            fixture
+                .memory
+                .run(|tx| woad_identity::password::set(tx, &vo(), UNA, &cheap_password_hash(), &system))
+                .unwrap()
+        };
+        let is_valid = |email: &EmailContent| {
+            fixture.memory.with_view(|view| link::validate(view, &vo(), &extract_link_token(email))).unwrap().is_ok()
+        };
         let request = || {
             fixture.advance_time(Duration::from_secs(1800));
             request_reset_for(&fixture, "una");
@@ -243,7 +269,9 @@ mod tests {
             request_reset_for(&fixture, login);
         }
         assert_eq!(queued_emails(&fixture).len(), 1, "only the newest is sent");
-        let counted = fixture.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()));
+        let counted = fixture
+            .memory
+            .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()));
         assert_eq!(counted.unwrap().len(), 10, "five by name, and five by address");
     }
 
@@ -276,7 +304,8 @@ mod tests {
         fixture.insert_user(UserId([7; 16]), "ben", "Ben", None);
         request_reset_for(&fixture, "ben");
         let hash = extract_link_token(&queued_emails(&fixture)[0]);
-        fixture.run_operation(|tx| link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &Caller::anonymous(None, "r2")));
+        fixture
+            .run_operation(|tx| link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &Caller::anonymous(None, "r2")));
         assert!(fixture.read_as_system(|seen| seen.has_password(UserId([7; 16]))));
     }
 }

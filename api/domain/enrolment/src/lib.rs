@@ -6,26 +6,26 @@
 //! workflows that produce them. Emails are written to the [outbox](woad_identity::outbox) in the transaction that
 //! causes them.
 
+pub mod aup;
 mod dates;
 pub mod digest;
-pub mod membership_expiry;
+pub mod email;
+pub mod email_change;
 pub mod first_factor;
 pub mod forgotten_password;
 pub mod group_request;
 pub mod invitation;
-pub mod email;
 pub mod lifecycle;
-pub mod email_change;
+pub mod membership_expiry;
+mod message_id;
 pub mod notice;
-mod registration_groups;
 pub mod password_link;
+mod pending_counts;
 mod recipients;
 pub mod registration;
-pub mod aup;
-mod message_id;
-mod pending_counts;
+mod registration_groups;
 
-pub use registration_groups::{OfferedGroup, list_offered_groups};
 pub use pending_counts::PendingCounts;
+pub use registration_groups::{OfferedGroup, list_offered_groups};
 
 pub use recipients::approver_recipients;

@@ -16,13 +16,13 @@ use woad_identity::realm::Realms;
 use woad_identity::{GroupId, RealmId, UserId, outbox};
 
 use crate::dates::format_last_day;
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
 use crate::forgotten_password::is_available;
 use crate::group_request::{display_name, list_responsible_users};
-use crate::email::{self, EmailKind, EmailRequest, EmailRecipient};
-use crate::recipients::approver_recipients;
 use crate::message_id::derive_randomness;
+use crate::recipients::approver_recipients;
 
-pub use extend::{ExpiringMemberships, ExtendMembershipError, list_expiring, extend};
+pub use extend::{ExpiringMemberships, ExtendMembershipError, extend, list_expiring};
 
 /// The minimum time between the notice and the expiry.
 pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * 86_400);
@@ -77,7 +77,11 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Op
     let Some(parent) = group::get(view, realm, group)?.map(|group| group.row.parent()) else { return Ok(None) };
     let previous_notice = load_expiry_notice(view, realm, group)?.map(|notice| notice.row).unwrap_or_default();
     let now = view.now().0;
-    let next_ms = if previous_notice.next_ms == 0 { now + NOTICE_PERIOD.as_secs() * 1000 + WEEK_MS } else { previous_notice.next_ms };
+    let next_ms = if previous_notice.next_ms == 0 {
+        now + NOTICE_PERIOD.as_secs() * 1000 + WEEK_MS
+    } else {
+        previous_notice.next_ms
+    };
     if previous_notice.next_ms == 0 && next_ms < previous_notice.until_ms + WEEK_MS {
         return Ok(None);
     }
@@ -124,7 +128,12 @@ fn has_same_expiry_as_parent(
 ///
 /// # Errors
 /// When storage fails.
-pub fn send_notices(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, batch: &ExpiryNoticeBatch, random: [u8; 10]) -> Result<TxDecision<bool>, AbortError> {
+pub fn send_notices(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    batch: &ExpiryNoticeBatch,
+    random: [u8; 10],
+) -> Result<TxDecision<bool>, AbortError> {
     if outbox::is_rejecting(tx, &outbox::Queue::emails(&realm.key), EmailKind::MembershipEnds.priority())? {
         return Ok(TxDecision::NoWrite(false));
     }
@@ -146,7 +155,13 @@ pub fn send_notices(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, batch: &Expir
         let Some(recipient) = member.and_then(|user| EmailRecipient::from_user(&user.row)) else { continue };
         let link = email::absolute_url(&realm.row, "/account");
         let values = json!({ "group": name, "until": format_last_day(*ends_ms), "link": link });
-        let email_request = EmailRequest { kind: EmailKind::MembershipEnds, recipient: &recipient, values, topic: "", valid_until: None };
+        let email_request = EmailRequest {
+            kind: EmailKind::MembershipEnds,
+            recipient: &recipient,
+            values,
+            topic: "",
+            valid_until: None,
+        };
         let _goes_on_without = email::send(tx, realm, &email_request, derive_randomness(random, position))?;
     }
     if let Some(after) = batch.after {
@@ -191,7 +206,8 @@ fn notify_managers(
             topic: &format!("memberships {group} {}", recipient.address),
             valid_until: None,
         };
-        let _goes_on_without = email::send(tx, realm, &email_request, derive_randomness(random, MAX_NOTIFIED + position))?;
+        let _goes_on_without =
+            email::send(tx, realm, &email_request, derive_randomness(random, MAX_NOTIFIED + position))?;
     }
     Ok(())
 }

@@ -7,10 +7,10 @@ use woad_identity::domain::user;
 use woad_identity::link::{self, CreateLinkError, LinkKind};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
-use woad_identity::{Caller, ErrorClass, TxResult, ClassifiedError, UserId};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, TxResult, UserId};
 
+use crate::email::{EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, send};
 use crate::forgotten_password::is_available;
-use crate::email::{LinkRandomness, EmailKind, EmailRequest, EmailRecipient, absolute_url, send};
 
 /// An error from emailing a password link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -58,14 +58,17 @@ pub fn send_link(
         return reject(SendPasswordLinkError::EmailDisabled);
     }
     let Some(user) = user::get(tx, &realm.key, id)? else { return reject(CreateLinkError::UserNotFound.into()) };
-    let Some(recipient) = EmailRecipient::from_user(&user.row) else { return reject(SendPasswordLinkError::NoEmailAddress) };
+    let Some(recipient) = EmailRecipient::from_user(&user.row) else {
+        return reject(SendPasswordLinkError::NoEmailAddress);
+    };
     let is_first = !user::has_password(tx, &realm.key, id)?;
     let kind = if is_first { LinkKind::NewAccount } else { LinkKind::ForgottenPassword };
     let lifetime = kind.max_lifetime();
-    let created = match link::create(tx, &realm.key, id, kind, (randomness.token.hash(), lifetime), caller)?.into_inner() {
-        Ok(created) => created,
-        Err(error) => return reject(error.into()),
-    };
+    let created =
+        match link::create(tx, &realm.key, id, kind, (randomness.token.hash(), lifetime), caller)?.into_inner() {
+            Ok(created) => created,
+            Err(error) => return reject(error.into()),
+        };
     let (name, url) = (&user.row.user_name, absolute_url(&realm.row, &format!("/link/{}", randomness.token.reveal())));
     let (email_kind, values) = if is_first {
         (EmailKind::AccountCreated, json!({ "user": name, "link": url, "days": lifetime.as_secs() / 86_400 }))
@@ -73,7 +76,13 @@ pub fn send_link(
         (EmailKind::ForgottenPassword, json!({ "user": name, "link": url, "minutes": lifetime.as_secs() / 60 }))
     };
     let topic = format!("forgotten-password/{id}");
-    let email_request = EmailRequest { kind: email_kind, recipient: &recipient, values, topic: &topic, valid_until: Some(created.expires) };
+    let email_request = EmailRequest {
+        kind: email_kind,
+        recipient: &recipient,
+        values,
+        topic: &topic,
+        valid_until: Some(created.expires),
+    };
     match send(tx, realm, &email_request, randomness.message)? {
         Ok(_) => Ok(TxDecision::Commit(Ok(recipient.address))),
         Err(error) => reject(error.into()),

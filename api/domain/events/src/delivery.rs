@@ -36,7 +36,10 @@ pub struct DeliveryTarget {
 
 /// Returns a subscription's cursor, unless the subscription is disabled or backing off. A restored cluster may be a
 /// test copy, so it delivers nothing until an administrator enables the subscription again.
-fn find_ready_cursor(read: &impl Read, key: &SubscriptionKey) -> Result<Option<StoredRecord<DeliveryCursors>>, AbortError> {
+fn find_ready_cursor(
+    read: &impl Read,
+    key: &SubscriptionKey,
+) -> Result<Option<StoredRecord<DeliveryCursors>>, AbortError> {
     let Some(cursor) = read.get::<DeliveryCursors>(key)? else { return Ok(None) };
     Ok((!cursor.row.disabled && cursor.row.next_ms <= read.now().0 && !domain::is_pre_restore(read, cursor.revision)?)
         .then_some(cursor))
@@ -48,11 +51,12 @@ pub fn list_due(view: &View<'_>) -> Result<Vec<(SubscriptionKey, Option<Subscrip
     let mut all = Vec::new();
     for realm in realm::list(view)?.iter().filter(|_| view.level() >= ClusterLevel::RELEASE_0_3) {
         for subscription in view.all::<SubscriptionsOfRealm>(&realm.key)? {
-            let (kind, last) = (SubscriptionKind::from_row(&subscription.row)?, view.audit_head(realm.key.as_str())?.count);
+            let (kind, last) =
+                (SubscriptionKind::from_row(&subscription.row)?, view.audit_head(realm.key.as_str())?.count);
             let cursor = find_ready_cursor(view, &subscription.key)?;
-            let has_pending = cursor
-                .as_ref()
-                .is_some_and(|cursor| cursor.row.position < last || (kind == SubscriptionKind::Scim && cursor.row.reconciled_ms == 0));
+            let has_pending = cursor.as_ref().is_some_and(|cursor| {
+                cursor.row.position < last || (kind == SubscriptionKind::Scim && cursor.row.reconciled_ms == 0)
+            });
             all.push((subscription.key, cursor.map(|_| kind), has_pending));
         }
     }
@@ -67,7 +71,8 @@ impl DeliveryTarget {
         else {
             return Ok(None);
         };
-        let previous_secret = (subscription.row.previous_secret_until_ms > read.now().0).then_some(&subscription.row.previous_secret);
+        let previous_secret =
+            (subscription.row.previous_secret_until_ms > read.now().0).then_some(&subscription.row.previous_secret);
         let mut secrets = [&subscription.row.secret]
             .into_iter()
             .chain(previous_secret)
@@ -89,7 +94,9 @@ impl DeliveryTarget {
     pub fn is_current(&self, read: &impl Read) -> Result<bool, AbortError> {
         let key = &self.subscription.key;
         Ok(read.get::<DeliveryCursors>(key)?.is_some_and(|cursor| cursor.revision == self.revision)
-            && read.get::<Subscriptions>(key)?.is_some_and(|subscription| subscription.revision == self.subscription.revision))
+            && read
+                .get::<Subscriptions>(key)?
+                .is_some_and(|subscription| subscription.revision == self.subscription.revision))
     }
 
     /// Returns the ID of the subscription's realm.
@@ -164,7 +171,14 @@ pub fn record_attempt(
     };
     if attempt.delivered != 0 || attempt.failure.is_none() {
         let delivered_ms = if attempt.delivered == 0 { cursor.delivered_ms } else { now };
-        cursor = DeliveryCursor { delivered_ms, failures: 0, failing_since_ms: 0, next_ms: 0, last_error: String::new(), ..cursor };
+        cursor = DeliveryCursor {
+            delivered_ms,
+            failures: 0,
+            failing_since_ms: 0,
+            next_ms: 0,
+            last_error: String::new(),
+            ..cursor
+        };
     }
     cursor.reconciled_ms = attempt.reconciled.map_or(cursor.reconciled_ms, |began| began.0);
     if let Some(reason) = &attempt.failure {
@@ -173,14 +187,20 @@ pub fn record_attempt(
         cursor.failing_since_ms = if cursor.failures == 0 { now } else { cursor.failing_since_ms };
         cursor.failures += 1;
         // Status 410 means that the endpoint wants no more events (Standard Webhooks).
-        cursor.disabled =
-            now - cursor.failing_since_ms >= DISABLE_AFTER_MS || (target.kind == SubscriptionKind::Webhook && reason.starts_with("410"));
+        cursor.disabled = now - cursor.failing_since_ms >= DISABLE_AFTER_MS
+            || (target.kind == SubscriptionKind::Webhook && reason.starts_with("410"));
     }
     if cursor == target.cursor {
         return Ok(TxDecision::NoWrite(true));
     }
     if cursor.disabled {
-        domain::record_event(tx, &domain::access_from_verified_secret(&key.0, caller), "receiver.switch_off", &key.1, serde_json::Value::Null)?;
+        domain::record_event(
+            tx,
+            &domain::access_from_verified_secret(&key.0, caller),
+            "receiver.switch_off",
+            &key.1,
+            serde_json::Value::Null,
+        )?;
         notify_administrators(tx, target, &cursor.last_error, random)?;
     }
     // Cannot fail with `Taken`: the table has no unique index.
@@ -188,15 +208,26 @@ pub fn record_attempt(
     Ok(TxDecision::Commit(true))
 }
 
-fn notify_administrators(tx: &mut Tx<'_>, target: &DeliveryTarget, response: &str, mut random: [u8; 10]) -> Result<(), AbortError> {
+fn notify_administrators(
+    tx: &mut Tx<'_>,
+    target: &DeliveryTarget,
+    response: &str,
+    mut random: [u8; 10],
+) -> Result<(), AbortError> {
     let (realm, id) = (&target.realm, &target.subscription.key.1);
-    let values = json!({ "receiver": id, "answer": response, "link": email::absolute_url(&realm.row, "/access/receivers") });
-    for (index, recipient) in
-        (0..=u8::MAX).zip(woad_enrolment::approver_recipients(realm, &domain::user::active_administrators(tx, &realm.key)?))
+    let values =
+        json!({ "receiver": id, "answer": response, "link": email::absolute_url(&realm.row, "/access/receivers") });
+    for (index, recipient) in (0..=u8::MAX)
+        .zip(woad_enrolment::approver_recipients(realm, &domain::user::active_administrators(tx, &realm.key)?))
     {
         random[0] = index;
-        let mailing =
-            EmailRequest { kind: EmailKind::ReceiverOff, recipient: &recipient, values: values.clone(), topic: "", valid_until: None };
+        let mailing = EmailRequest {
+            kind: EmailKind::ReceiverOff,
+            recipient: &recipient,
+            values: values.clone(),
+            topic: "",
+            valid_until: None,
+        };
         // If the outbox is full, the subscription is still disabled, and its page shows that.
         let _ = email::send(tx, realm, &mailing, random)?;
     }

@@ -6,12 +6,12 @@
 
 #![expect(clippy::missing_errors_doc, reason = "functions fail as those of woad-authorization do")]
 
-mod message;
 mod delivery;
-mod subscription;
+mod message;
+mod published_event;
 pub mod scim;
 mod shared_signals;
-mod published_event;
+mod subscription;
 
 #[cfg(test)]
 #[path = "../../authorization/src/testing.rs"]
@@ -20,7 +20,10 @@ mod testing;
 #[cfg(test)]
 mod tests;
 
+pub use delivery::{DeliveryAttempt, DeliveryTarget, SubscriptionKey, list_due, record_attempt};
 pub use message::EVENT_BATCH_SIZE;
-pub use delivery::{DeliveryAttempt, SubscriptionKey, DeliveryTarget, record_attempt, list_due};
-pub use subscription::{SubscriptionKind, SetSubscriptionRequest, SubscriptionView, EnableSubscriptionRequest, delete, list, set, disable, enable};
 pub use published_event::{DeliveryMessage, PublishedEvent};
+pub use subscription::{
+    EnableSubscriptionRequest, SetSubscriptionRequest, SubscriptionKind, SubscriptionView, delete, disable, enable,
+    list, set,
+};

@@ -6,9 +6,9 @@ use woad_identity::keys::KeyCache;
 use woad_identity::{UserId, audit, erasure};
 
 use super::delivery::DeliveryTarget;
-use super::subscription::SubscriptionKind;
+use super::published_event::{DeliveryMessage, LOST_EVENT, PublishedEvent, RESTORE_EVENT};
 use super::shared_signals;
-use super::published_event::{LOST_EVENT, DeliveryMessage, RESTORE_EVENT, PublishedEvent};
+use super::subscription::SubscriptionKind;
 use woad_authorization::time::format_timestamp;
 
 /// The number of events to read at a time.
@@ -45,7 +45,11 @@ impl DeliveryTarget {
 
     /// Returns the `user.delete` event that precedes an erasure, with the user ID that subscribers know. The audit log
     /// contains only the pseudonym.
-    fn deletion_before_erasure(&self, view: &View<'_>, event: &PublishedEvent) -> Result<Option<PublishedEvent>, AbortError> {
+    fn deletion_before_erasure(
+        &self,
+        view: &View<'_>,
+        event: &PublishedEvent,
+    ) -> Result<Option<PublishedEvent>, AbortError> {
         let ("user.erase", Ok(pseudonym)) = (event.name.as_str(), UserId::parse(&event.object)) else {
             return Ok(None);
         };
@@ -70,9 +74,12 @@ impl DeliveryTarget {
             return shared_signals::build_message(view, keys, self, event);
         }
         let filters = &self.subscription.row.events;
-        let matches_filter = |name: &String| if name.ends_with('.') { event.name.starts_with(name) } else { event.name == *name };
+        let matches_filter =
+            |name: &String| if name.ends_with('.') { event.name.starts_with(name) } else { event.name == *name };
         if event.name.is_empty()
-            || !(filters.is_empty() || [LOST_EVENT, RESTORE_EVENT].contains(&&*event.name) || filters.iter().any(matches_filter))
+            || !(filters.is_empty()
+                || [LOST_EVENT, RESTORE_EVENT].contains(&&*event.name)
+                || filters.iter().any(matches_filter))
         {
             return Ok(Ok(None));
         }
@@ -82,7 +89,8 @@ impl DeliveryTarget {
         data.insert("object".to_owned(), event.object.as_str().into());
         data.insert("actor".to_owned(), event.actor.clone());
         data.extend(event.details.clone());
-        let body = json!({ "type": event.name, "timestamp": format_timestamp(event.timestamp.0), "data": data }).to_string();
+        let body =
+            json!({ "type": event.name, "timestamp": format_timestamp(event.timestamp.0), "data": data }).to_string();
         Ok(Ok(Some(DeliveryMessage { id: event.id.clone(), media_type: "application/json", body })))
     }
 }

@@ -68,10 +68,14 @@ impl PublishedEvent {
             actor: Value::Null,
             details: Map::new(),
         };
-        let Ok(AuditEventBody { what: event_name, actor, object, changes, .. }) = serde_json::from_slice(&event.body) else { return empty };
+        let Ok(AuditEventBody { what: event_name, actor, object, changes, .. }) = serde_json::from_slice(&event.body)
+        else {
+            return empty;
+        };
         // An operator's ID is a name, so it is not published.
         let id = matches!(&*actor.kind, "user" | "client").then_some(&actor.id);
-        let details = PUBLISHED_DETAILS.iter().filter_map(|name| Some(((*name).to_owned(), changes.get(name)?.clone())));
+        let details =
+            PUBLISHED_DETAILS.iter().filter_map(|name| Some(((*name).to_owned(), changes.get(name)?.clone())));
         let actor = json!({ "kind": actor.kind, "id": id });
         Self { name: event_name.into_owned(), object: object.into_owned(), actor, details: details.collect(), ..empty }
     }

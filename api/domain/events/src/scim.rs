@@ -8,7 +8,7 @@ use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
 use serde_json::{Value, json};
 use woad_identity::app_role::CatalogueCache;
-use woad_identity::subscription::{ProvisionedUsers, ProvisionedUser, ledger_key};
+use woad_identity::subscription::{ProvisionedUser, ProvisionedUsers, ledger_key};
 use woad_identity::user::Users;
 use woad_identity::{ClientId, UserId, domain, text};
 
@@ -114,7 +114,12 @@ impl DeliveryTarget {
     }
 
     /// Builds a user's SCIM resource. Returns `None` if the user is not selected or is blocked.
-    fn build_resource(&self, read: &impl Read, user: &StoredRecord<Users>, external_id: &str) -> Result<Option<Value>, AbortError> {
+    fn build_resource(
+        &self,
+        read: &impl Read,
+        user: &StoredRecord<Users>,
+        external_id: &str,
+    ) -> Result<Option<Value>, AbortError> {
         let ((realm, id), row, subscription) = (&user.key, &user.row, &self.subscription.row);
         let is_own = |application: &str| !application.is_empty() && application == subscription.application;
         let mut roles: Vec<String> = CatalogueCache::new(read, realm)
@@ -152,17 +157,26 @@ impl DeliveryTarget {
 
     /// Returns the change needed for a user, or `None` if the target is up to date. With `force`, the user is sent
     /// regardless of what the target last accepted.
-    pub fn plan_task(&self, read: &impl Read, person: UserId, force: bool) -> Result<Option<ProvisioningTask>, AbortError> {
+    pub fn plan_task(
+        &self,
+        read: &impl Read,
+        person: UserId,
+        force: bool,
+    ) -> Result<Option<ProvisioningTask>, AbortError> {
         let realm = &self.realm.key;
         let client = ClientId::parse(&self.subscription.row.application)
             .ok()
             .map(|id| domain::client::get(read, realm, &id))
             .transpose()?;
-        let external_id =
-            client.flatten().map_or(Ok(person), |client| domain::client::pairwise_subject(read, &client, person))?.to_string();
+        let external_id = client
+            .flatten()
+            .map_or(Ok(person), |client| domain::client::pairwise_subject(read, &client, person))?
+            .to_string();
         let sent = read.get::<ProvisionedUsers>(&self.provisioned_user_key(person))?.map(|stored| stored.row);
         let desired = match domain::user::get(read, realm, person)? {
-            Some(user) => self.build_resource(read, &user, &external_id)?.map_or(DesiredScimUser::Inactive, DesiredScimUser::Active),
+            Some(user) => self
+                .build_resource(read, &user, &external_id)?
+                .map_or(DesiredScimUser::Inactive, DesiredScimUser::Active),
             // This user was lost in a restore, not deleted, so their data at the target is kept.
             None if sent.as_ref().is_some_and(|sent| sent.lost_in_restore) => DesiredScimUser::Inactive,
             None => DesiredScimUser::Deleted,
@@ -173,15 +187,30 @@ impl DeliveryTarget {
             (DesiredScimUser::Active(resource), Some(sent)) => force || sent.digest != hash_resource(resource),
             (DesiredScimUser::Inactive, Some(sent)) => force || sent.active,
         };
-        Ok(is_due.then(|| ProvisioningTask { external_id, desired, remote_id: sent.map(|sent| sent.remote_id), user: person }))
+        Ok(is_due.then(|| ProvisioningTask {
+            external_id,
+            desired,
+            remote_id: sent.map(|sent| sent.remote_id),
+            user: person,
+        }))
     }
 
     /// Returns the users for the next step of a reconciliation, and the next cursor unless the scan is complete.
-    pub fn next_users(&self, view: &View<'_>, cursor: ReconcileCursor) -> Result<(Vec<UserId>, Option<ReconcileCursor>), AbortError> {
+    pub fn next_users(
+        &self,
+        view: &View<'_>,
+        cursor: ReconcileCursor,
+    ) -> Result<(Vec<UserId>, Option<ReconcileCursor>), AbortError> {
         let realm = &self.realm.key;
         let mut users: Vec<UserId> = if cursor.in_provisioned_users {
-            let (prefix, after) = ((realm.clone(), ledger_key(&self.subscription)), cursor.after.map(|user| self.provisioned_user_key(user)));
-            view.scan::<ProvisionedUsers>(&prefix, after.as_ref(), USERS_PER_STEP)?.into_iter().map(|sent| sent.key.2).collect()
+            let (prefix, after) = (
+                (realm.clone(), ledger_key(&self.subscription)),
+                cursor.after.map(|user| self.provisioned_user_key(user)),
+            );
+            view.scan::<ProvisionedUsers>(&prefix, after.as_ref(), USERS_PER_STEP)?
+                .into_iter()
+                .map(|sent| sent.key.2)
+                .collect()
         } else {
             domain::user::list(view, realm, cursor.after, USERS_PER_STEP)?.into_iter().map(|user| user.key.1).collect()
         };
@@ -199,10 +228,16 @@ impl DeliveryTarget {
     }
 
     /// Records the state of a user at the target.
-    pub fn record_outcome(&self, tx: &mut Tx<'_>, task: &ProvisioningTask, outcome: &ProvisioningOutcome) -> Result<TxDecision<()>, AbortError> {
+    pub fn record_outcome(
+        &self,
+        tx: &mut Tx<'_>,
+        task: &ProvisioningTask,
+        outcome: &ProvisioningOutcome,
+    ) -> Result<TxDecision<()>, AbortError> {
         let key = self.provisioned_user_key(task.user);
         let old = tx.get::<ProvisionedUsers>(&key)?.map(|stored| stored.row);
-        let digest = if let DesiredScimUser::Active(resource) = &task.desired { hash_resource(resource) } else { Vec::new() };
+        let digest =
+            if let DesiredScimUser::Active(resource) = &task.desired { hash_resource(resource) } else { Vec::new() };
         let previous = old.clone().unwrap_or_default();
         let new = match outcome {
             // Without a digest, the user is sent again as soon as their desired state is active.
@@ -214,7 +249,9 @@ impl DeliveryTarget {
                 let lost_in_restore = previous.lost_in_restore && !active;
                 Some(ProvisionedUser { remote_id: id.clone(), active, digest, rejection, lost_in_restore })
             }
-            ProvisioningOutcome::Rejected(reason) => Some(ProvisionedUser { digest, rejection: text::to_single_line(reason, 200), ..previous }),
+            ProvisioningOutcome::Rejected(reason) => {
+                Some(ProvisionedUser { digest, rejection: text::to_single_line(reason, 200), ..previous })
+            }
             ProvisioningOutcome::Absent => None,
         };
         match new {

@@ -70,6 +70,7 @@ pub(super) fn build_message(
         "sub_id": subject, "events": { kind: claims },
     });
     let token = subscription::sign_security_event_token(read, &realm.row, keys, &client, &claims)?;
-    let message = token.map(|body| DeliveryMessage { id: event.id.clone(), media_type: "application/secevent+jwt", body });
+    let message =
+        token.map(|body| DeliveryMessage { id: event.id.clone(), media_type: "application/secevent+jwt", body });
     Ok(message.map(Some).ok_or("there is no signing key for the subscription's application"))
 }

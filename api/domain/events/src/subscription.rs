@@ -14,7 +14,7 @@ use woad_identity::{Caller, GroupId, RealmId, domain};
 use zeroize::Zeroizing;
 
 use woad_authorization::find;
-use woad_authorization::{AuthorizationResult, AuthorizationError};
+use woad_authorization::{AuthorizationError, AuthorizationResult};
 
 const MAX_SUBSCRIPTIONS: usize = 50;
 /// Maximum number of event names, and of groups, in one subscription.
@@ -104,22 +104,36 @@ impl SetSubscriptionRequest {
         let url = Url::parse(self.url.trim())
             .ok()
             .filter(|url| url.scheme() == "https" && is_bare(url) && self.url.len() <= MAX_URL);
-        let url = url.ok_or_else(|| AuthorizationError::invalid_field("url", "must be an https URL without user name, password or fragment"))?;
+        let url = url.ok_or_else(|| {
+            AuthorizationError::invalid_field("url", "must be an https URL without user name, password or fragment")
+        })?;
         let checks = [
-            (self.kind != SubscriptionKind::Webhook && !self.events.is_empty(), "events", "only a webhook can filter events"),
+            (
+                self.kind != SubscriptionKind::Webhook && !self.events.is_empty(),
+                "events",
+                "only a webhook can filter events",
+            ),
             (self.kind != SubscriptionKind::Webhook && self.new_key, "new_key", "only a webhook has a key"),
             (
                 self.kind != SubscriptionKind::Scim && !self.groups.is_empty(),
                 "groups",
                 "only a SCIM target receives the members of groups",
             ),
-            (self.kind == SubscriptionKind::Webhook && self.application.is_some(), "application", "a webhook does not belong to an application"),
+            (
+                self.kind == SubscriptionKind::Webhook && self.application.is_some(),
+                "application",
+                "a webhook does not belong to an application",
+            ),
             (
                 self.kind == SubscriptionKind::Ssf && self.application.is_none(),
                 "application",
                 "a Shared Signals stream needs a client as its audience",
             ),
-            (self.kind == SubscriptionKind::Scim && url.query().is_some(), "url", "the URL of a SCIM target must not have a query"),
+            (
+                self.kind == SubscriptionKind::Scim && url.query().is_some(),
+                "url",
+                "the URL of a SCIM target must not have a query",
+            ),
         ];
         if let Some((_, field, reason)) = checks.into_iter().find(|(is_violated, ..)| *is_violated) {
             return AuthorizationError::invalid_field(field, reason).into_result();
@@ -150,18 +164,31 @@ impl SetSubscriptionRequest {
         let Some(text) = self.secret.as_deref().map(str::trim) else { return Ok(None) };
         let (bytes, reason) = if self.kind == SubscriptionKind::Webhook {
             let key = BASE64_STANDARD.decode(text.strip_prefix(KEY_PREFIX).unwrap_or(text)).ok();
-            (key.filter(|key| (24..=64).contains(&key.len())), "a webhook's key must be whsec_ followed by 24 to 64 bytes in Base64")
+            (
+                key.filter(|key| (24..=64).contains(&key.len())),
+                "a webhook's key must be whsec_ followed by 24 to 64 bytes in Base64",
+            )
         } else {
             let is_token = text.len() <= MAX_TOKEN && text.bytes().all(|byte| byte.is_ascii_graphic());
             (is_token.then(|| text.as_bytes().to_vec()), "a bearer token must be at most 4096 visible ASCII characters")
         };
-        bytes.map(|bytes| Some(Zeroizing::new(bytes))).ok_or_else(|| AuthorizationError::invalid_field("secret", reason))
+        bytes
+            .map(|bytes| Some(Zeroizing::new(bytes)))
+            .ok_or_else(|| AuthorizationError::invalid_field("secret", reason))
     }
 }
 
 /// Decrypts a subscription's secret. The result is empty if the subscription has none.
-pub(super) fn unseal_secret(read: &impl Read, subscription_key: &(RealmId, String), sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, AbortError> {
-    if sealed.is_empty() { Ok(Zeroizing::default()) } else { read.open::<Subscriptions>(subscription_key, &SealedValue(sealed.to_vec())) }
+pub(super) fn unseal_secret(
+    read: &impl Read,
+    subscription_key: &(RealmId, String),
+    sealed: &[u8],
+) -> Result<Zeroizing<Vec<u8>>, AbortError> {
+    if sealed.is_empty() {
+        Ok(Zeroizing::default())
+    } else {
+        read.open::<Subscriptions>(subscription_key, &SealedValue(sealed.to_vec()))
+    }
 }
 
 fn head_position(tx: &Tx<'_>, realm: &RealmId) -> Result<u64, AbortError> {
@@ -185,7 +212,8 @@ pub fn set(
         )
         .into_result();
     }
-    let (subscription_key, mut row, given) = ((realm.clone(), id.to_owned()), fields.validate(tx, realm)?, fields.parse_secret()?);
+    let (subscription_key, mut row, given) =
+        ((realm.clone(), id.to_owned()), fields.validate(tx, realm)?, fields.parse_secret()?);
     let old = tx.get::<Subscriptions>(&subscription_key)?.map(|stored| stored.row);
     match &old {
         None if tx.all::<SubscriptionsOfRealm>(realm)?.len() >= MAX_SUBSCRIPTIONS => {
@@ -206,7 +234,11 @@ pub fn set(
                 && given.is_none()
                 && url_origin(&old.url) != url_origin(&row.url) =>
         {
-            return AuthorizationError::invalid_field("secret", "the stored token is not sent to a different server: give it again").into_result();
+            return AuthorizationError::invalid_field(
+                "secret",
+                "the stored token is not sent to a different server: give it again",
+            )
+            .into_result();
         }
         _ => {}
     }
@@ -250,7 +282,9 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> Au
 }
 
 fn load_cursor(tx: &Tx<'_>, realm: &RealmId, id: &str) -> AuthorizationResult<StoredRecord<DeliveryCursors>> {
-    Ok(tx.get::<DeliveryCursors>(&(realm.clone(), id.to_owned()))?.ok_or_else(|| AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)))?)
+    Ok(tx
+        .get::<DeliveryCursors>(&(realm.clone(), id.to_owned()))?
+        .ok_or_else(|| AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)))?)
 }
 
 /// Stops delivery to a subscription. Its cursor is kept.
@@ -275,16 +309,31 @@ pub struct EnableSubscriptionRequest {
 }
 
 /// Resumes delivery immediately.
-pub fn enable(tx: &mut Tx<'_>, realm: &RealmId, id: &str, options: EnableSubscriptionRequest, caller: &Caller) -> AuthorizationResult<()> {
+pub fn enable(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: &str,
+    options: EnableSubscriptionRequest,
+    caller: &Caller,
+) -> AuthorizationResult<()> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     let (StoredRecord { key, row, revision, .. }, last) = (load_cursor(tx, realm, id)?, head_position(tx, realm)?);
     let position = options.after.unwrap_or(row.position);
     if position > last {
-        return AuthorizationError::invalid_field("after", format!("the last event is at position {last}")).into_result();
+        return AuthorizationError::invalid_field("after", format!("the last event is at position {last}"))
+            .into_result();
     }
     // After a restore, the SCIM service has a later state of the users than the cluster.
     let reconciled_ms = if options.reconcile || domain::is_pre_restore(tx, revision)? { 0 } else { row.reconciled_ms };
-    let row = DeliveryCursor { position, disabled: false, failures: 0, failing_since_ms: 0, next_ms: 0, reconciled_ms, ..row };
+    let row = DeliveryCursor {
+        position,
+        disabled: false,
+        failures: 0,
+        failing_since_ms: 0,
+        next_ms: 0,
+        reconciled_ms,
+        ..row
+    };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<DeliveryCursors>(key, row)?;
     Ok(domain::record_event(tx, &write_access, "receiver.switch_on", id, json!({ "position": position }))?)

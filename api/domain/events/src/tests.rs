@@ -6,22 +6,22 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_identity::keys::KeyCache;
-use woad_identity::role::RoleHolder::{Group, User};
 use woad_identity::role::Role;
+use woad_identity::role::RoleHolder::{Group, User};
 use woad_identity::schedule::ScheduleCursor;
 use woad_identity::{UserId, erasure, group, outbox, password, user};
 use woad_test_realm::cheap_password_hash;
 
-use super::scim::{ProvisioningOutcome, ReconcileCursor, DesiredScimUser};
+use super::scim::{DesiredScimUser, ProvisioningOutcome, ReconcileCursor};
 use super::*;
-use crate::testing::{BEN, DENIED, MIRA, World, hour, named, refused, root, vo};
+use crate::testing::{BEN, DENIED, Fixture, MIRA, assert_rejected, hour, role_name, root, vo};
 use woad_authorization::role;
 
 const URL: &str = "https://crm.example/hook";
 
-impl World {
+impl Fixture {
     fn run_schedule(&self, mut cursor: ScheduleCursor) -> ScheduleCursor {
-        while self.memory.look(|view| cursor.has_work(view, &vo())).unwrap() {
+        while self.memory.with_view(|view| cursor.has_work(view, &vo())).unwrap() {
             cursor = self.memory.run(|tx| cursor.step(tx, &vo(), &root())).unwrap();
         }
         cursor
@@ -33,11 +33,11 @@ impl World {
     }
 
     fn target(&self) -> Option<DeliveryTarget> {
-        self.memory.look(|view| DeliveryTarget::load(view, &(vo(), "crm".to_owned()))).unwrap()
+        self.memory.with_view(|view| DeliveryTarget::load(view, &(vo(), "crm".to_owned()))).unwrap()
     }
 
     fn subscription_view(&self) -> SubscriptionView {
-        self.look(|view| list(view, &vo(), &root())).unwrap().remove(0)
+        self.read(|view| list(view, &vo(), &root())).unwrap().remove(0)
     }
 
     fn record_attempt(&self, target: &DeliveryTarget, attempt: &DeliveryAttempt) -> bool {
@@ -48,12 +48,13 @@ impl World {
     fn deliver(&self) -> Vec<String> {
         let target = self.target().unwrap();
         let (mut attempt, mut bodies) = (DeliveryAttempt::start(&target), Vec::new());
-        for event in self.memory.look(|view| target.read_events(view)).unwrap() {
-            let message = self.memory.look(|view| target.build_message(view, &KeyCache::new(), &event)).unwrap().unwrap();
+        for event in self.memory.with_view(|view| target.read_events(view)).unwrap() {
+            let message =
+                self.memory.with_view(|view| target.build_message(view, &KeyCache::new(), &event)).unwrap().unwrap();
             bodies.extend(message.map(|message| message.body));
             attempt.position = event.resume_after;
         }
-        assert!(self.attempted(&target, &attempt));
+        assert!(self.record_attempt(&target, &attempt));
         bodies
     }
 
@@ -61,15 +62,17 @@ impl World {
     fn provision(&self) -> Vec<(UserId, &'static str)> {
         let (target, mut cursor, mut sent) = (self.target().unwrap(), Some(ReconcileCursor::default()), Vec::new());
         while let Some(at) = cursor {
-            let (users, next) = self.memory.look(|view| target.next_of(view, at)).unwrap();
+            let (users, next) = self.memory.with_view(|view| target.next_users(view, at)).unwrap();
             for user in users {
-                let Some(task) = self.memory.look(|view| target.task(view, user, false)).unwrap() else { continue };
+                let Some(task) = self.memory.with_view(|view| target.plan_task(view, user, false)).unwrap() else {
+                    continue;
+                };
                 let (state, outcome) = match task.wanted {
                     DesiredScimUser::Active(_) => ("active", ProvisioningOutcome::Accepted("1".into())),
                     DesiredScimUser::Inactive => ("off", ProvisioningOutcome::Accepted("1".into())),
                     DesiredScimUser::Deleted => ("gone", ProvisioningOutcome::Absent),
                 };
-                self.memory.run(|tx| target.note(tx, &task, &outcome)).unwrap();
+                self.memory.run(|tx| target.record_outcome(tx, &task, &outcome)).unwrap();
                 sent.push((user, state));
             }
             cursor = next;
@@ -84,49 +87,57 @@ fn event_types(bodies: &[String]) -> Vec<Value> {
 
 #[test]
 fn subscription_failing_for_four_days_is_disabled_and_later_receives_all_events() {
-    let fixture = World::new();
-    assert_eq!(fixture.receiver(&json!({ "url": URL, "events": ["user."] })), Ok(true));
-    let start = fixture.shown().position;
-    fixture.set_person_active(MIRA, false);
+    let fixture = Fixture::new();
+    assert_eq!(fixture.set_subscription(&json!({ "url": URL, "events": ["user."] })), Ok(true));
+    let start = fixture.subscription_view().position;
+    fixture.set_user_active(MIRA, false);
     let (mut attempts, mut waited) = (0, 0);
     while let Some(target) = fixture.target() {
-        fixture.attempted(&target, &DeliveryAttempt { failure: Some("503: down".into()), ..DeliveryAttempt::start(&target) });
+        fixture.record_attempt(
+            &target,
+            &DeliveryAttempt { failure: Some("503: down".into()), ..DeliveryAttempt::start(&target) },
+        );
         assert!(fixture.target().is_none(), "no pause");
-        let pause = fixture.shown().next_ms.map_or(0, |next| next - woad_test_realm::NOW_MS - waited);
-        fixture.pass(Duration::from_millis(pause));
+        let pause = fixture.subscription_view().next_ms.map_or(0, |next| next - woad_test_realm::NOW_MS - waited);
+        fixture.advance_time(Duration::from_millis(pause));
         (attempts, waited) = (attempts + 1, waited + pause);
     }
     assert!((100..120).contains(&attempts) && waited >= 4 * 86_400_000, "{attempts} in {waited} ms");
-    assert_eq!((fixture.shown().state, fixture.shown().answer.unwrap().as_str()), ("off", "503: down"));
-    let emails = fixture.memory.look(|view| view.scan::<outbox::Outbox>(&vo(), None, 9)).unwrap();
+    assert_eq!(
+        (fixture.subscription_view().state, fixture.subscription_view().answer.unwrap().as_str()),
+        ("off", "503: down")
+    );
+    let emails = fixture.memory.with_view(|view| view.scan::<outbox::Outbox>(&vo(), None, 9)).unwrap();
     assert_eq!(emails.len(), 2, "one for each administrator");
 
-    fixture.set_person_active(MIRA, true);
+    fixture.set_user_active(MIRA, true);
     for after in [None, Some(start)] {
-        fixture.run(|tx| enable(tx, &vo(), "crm", EnableSubscriptionRequest { after, reconcile: false }, &root())).unwrap();
+        fixture
+            .run(|tx| enable(tx, &vo(), "crm", EnableSubscriptionRequest { after, reconcile: false }, &root()))
+            .unwrap();
         assert_eq!(event_types(&fixture.deliver()), ["user.suspend", "user.restore"]);
     }
 }
 
 #[test]
 fn a_late_attempt_does_not_undo_what_an_administrator_did() {
-    let fixture = World::new();
-    fixture.receiver(&json!({ "url": URL })).unwrap();
+    let fixture = Fixture::new();
+    fixture.set_subscription(&json!({ "url": URL })).unwrap();
     let target = fixture.target().unwrap();
     fixture.run(|tx| disable(tx, &vo(), "crm", &root())).unwrap();
-    assert!(!fixture.attempted(&target, &DeliveryAttempt { delivered: 1, ..DeliveryAttempt::start(&target) }));
-    assert_eq!(fixture.shown().state, "off");
+    assert!(!fixture.record_attempt(&target, &DeliveryAttempt { delivered: 1, ..DeliveryAttempt::start(&target) }));
+    assert_eq!(fixture.subscription_view().state, "off");
 }
 
 #[test]
 fn events_contain_ids_but_no_names_or_secrets() {
-    let fixture = World::new();
-    fixture.receiver(&json!({ "url": URL })).unwrap();
+    let fixture = Fixture::new();
+    fixture.set_subscription(&json!({ "url": URL })).unwrap();
     let zoe = UserId([9; 16]);
-    fixture.person(zoe, "zoe", "Zoë", Some(&cheap_password_hash()));
-    fixture.join(zoe, fixture.group(1, "secret-project", None));
-    fixture.session_of("zoe");
-    fixture.decided(|tx| user::delete(tx, &vo(), zoe, &root()));
+    fixture.insert_user(zoe, "zoe", "Zoë", Some(&cheap_password_hash()));
+    fixture.join(zoe, fixture.create_group(1, "secret-project", None));
+    fixture.sign_in_user("zoe");
+    fixture.run_operation(|tx| user::delete(tx, &vo(), zoe, &root()));
     let all = fixture.deliver().concat();
     assert!(all.matches(&zoe.to_string()).count() >= 4, "{all}");
     assert!(
@@ -137,16 +148,16 @@ fn events_contain_ids_but_no_names_or_secrets() {
 
 #[test]
 fn shared_signals_report_credential_and_session_events() {
-    let fixture = World::new();
-    refused(fixture.receiver(&json!({ "kind": "ssf", "url": URL })), "audience");
-    fixture.receiver(&json!({ "kind": "ssf", "url": URL, "application": "wiki", "secret": "t0ken" })).unwrap();
-    refused(
-        fixture.receiver(&json!({ "kind": "ssf", "url": "https://other.example/", "application": "wiki" })),
+    let fixture = Fixture::new();
+    assert_rejected(fixture.set_subscription(&json!({ "kind": "ssf", "url": URL })), "audience");
+    fixture.set_subscription(&json!({ "kind": "ssf", "url": URL, "application": "wiki", "secret": "t0ken" })).unwrap();
+    assert_rejected(
+        fixture.set_subscription(&json!({ "kind": "ssf", "url": "https://other.example/", "application": "wiki" })),
         "give it again",
     );
-    fixture.group(1, "cms", None);
-    fixture.decided(|tx| password::remove(tx, &vo(), MIRA, &root()));
-    fixture.decided(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
+    fixture.create_group(1, "cms", None);
+    fixture.run_operation(|tx| password::remove(tx, &vo(), MIRA, &root()));
+    fixture.run_operation(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
     let part = |token: &str, place| -> Value {
         serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(place).unwrap()).unwrap()).unwrap()
     };
@@ -165,69 +176,70 @@ fn shared_signals_report_credential_and_session_events() {
 
 #[test]
 fn only_assigned_users_are_provisioned_and_leavers_are_deactivated() {
-    let fixture = World::new();
-    let group = fixture.group(1, "cms", None);
-    fixture.receiver(&json!({ "kind": "scim", "url": URL })).unwrap();
+    let fixture = Fixture::new();
+    let group = fixture.create_group(1, "cms", None);
+    fixture.set_subscription(&json!({ "kind": "scim", "url": URL })).unwrap();
     assert_eq!(fixture.provision(), []);
-    fixture.receiver(&json!({ "kind": "scim", "url": URL, "application": "wiki", "groups": ["cms"] })).unwrap();
+    fixture.set_subscription(&json!({ "kind": "scim", "url": URL, "application": "wiki", "groups": ["cms"] })).unwrap();
     assert_eq!(fixture.provision(), []);
-    fixture.define("wiki/editor", &[]);
-    fixture.give("wiki/editor", User(BEN));
+    fixture.define_role("wiki/editor", &[]);
+    fixture.grant_role("wiki/editor", User(BEN));
     fixture.join(MIRA, group);
     assert_eq!(fixture.provision(), [(MIRA, "active"), (BEN, "active")]);
     assert_eq!(fixture.provision(), []);
-    fixture.decided(|tx| group::remove_member(tx, &vo(), MIRA, group, &root()));
-    fixture.decided(|tx| user::delete(tx, &vo(), BEN, &root()));
+    fixture.run_operation(|tx| group::remove_member(tx, &vo(), MIRA, group, &root()));
+    fixture.run_operation(|tx| user::delete(tx, &vo(), BEN, &root()));
     assert_eq!(fixture.provision(), [(MIRA, "off"), (BEN, "gone")]);
 }
 
 #[test]
 fn a_user_whose_deactivation_may_have_arrived_is_sent_again_when_resumed() {
-    let fixture = World::new();
-    fixture.join(MIRA, fixture.group(1, "cms", None));
-    fixture.receiver(&json!({ "kind": "scim", "url": URL, "groups": ["cms"] })).unwrap();
+    let fixture = Fixture::new();
+    fixture.join(MIRA, fixture.create_group(1, "cms", None));
+    fixture.set_subscription(&json!({ "kind": "scim", "url": URL, "groups": ["cms"] })).unwrap();
     assert_eq!(fixture.provision(), [(MIRA, "active")]);
-    fixture.decided(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
+    fixture.run_operation(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
     let target = fixture.target().unwrap();
-    let task = fixture.memory.look(|view| target.task(view, MIRA, false)).unwrap().unwrap();
+    let task = fixture.memory.with_view(|view| target.plan_task(view, MIRA, false)).unwrap().unwrap();
     // The leader exits before it can record the outcome.
-    fixture.memory.run(|tx| target.note(tx, &task, &ProvisioningOutcome::Started)).unwrap();
-    fixture.decided(|tx| user::set_status(tx, &vo(), MIRA, true, &root()));
+    fixture.memory.run(|tx| target.record_outcome(tx, &task, &ProvisioningOutcome::Started)).unwrap();
+    fixture.run_operation(|tx| user::set_status(tx, &vo(), MIRA, true, &root()));
     assert_eq!(fixture.provision(), [(MIRA, "active")]);
 }
 
 #[test]
 fn target_is_stale_once_its_position_or_subscription_has_changed() {
-    let fixture = World::new();
-    let is_current = |target: &DeliveryTarget| fixture.memory.look(|view| target.is_current(view)).unwrap();
-    fixture.receiver(&json!({ "url": URL })).unwrap();
-    fixture.group(1, "cms", None);
+    let fixture = Fixture::new();
+    let is_current = |target: &DeliveryTarget| fixture.memory.with_view(|view| target.is_current(view)).unwrap();
+    fixture.set_subscription(&json!({ "url": URL })).unwrap();
+    fixture.create_group(1, "cms", None);
     let target = fixture.target().unwrap();
     assert!(is_current(&target));
     fixture.deliver();
     assert!(!is_current(&target));
     let target = fixture.target().unwrap();
-    fixture.receiver(&json!({ "url": "https://elsewhere.example/hook" })).unwrap();
+    fixture.set_subscription(&json!({ "url": "https://elsewhere.example/hook" })).unwrap();
     assert!(!is_current(&target));
 }
 
 #[test]
 fn subscriptions_require_an_administrator_and_https() {
-    let fixture = World::new();
-    let (fields, helen) = (SetSubscriptionRequest { url: URL.into(), ..SetSubscriptionRequest::default() }, fixture.caller("helen"));
-    refused(fixture.run(|tx| set(tx, &vo(), ("crm", &fields), &[5; 32], &helen)), DENIED);
-    refused(fixture.receiver(&json!({ "url": "http://crm.example/" })), "https");
-    refused(fixture.receiver(&json!({ "url": URL, "events": ["user.craete"] })), "events");
-    refused(fixture.receiver(&json!({ "url": URL, "secret": "short" })), "24 to 64 bytes");
+    let fixture = Fixture::new();
+    let (fields, helen) =
+        (SetSubscriptionRequest { url: URL.into(), ..SetSubscriptionRequest::default() }, fixture.caller("helen"));
+    assert_rejected(fixture.run(|tx| set(tx, &vo(), ("crm", &fields), &[5; 32], &helen)), DENIED);
+    assert_rejected(fixture.set_subscription(&json!({ "url": "http://crm.example/" })), "https");
+    assert_rejected(fixture.set_subscription(&json!({ "url": URL, "events": ["user.craete"] })), "events");
+    assert_rejected(fixture.set_subscription(&json!({ "url": URL, "secret": "short" })), "24 to 64 bytes");
 }
 
 #[test]
 fn after_a_restore_a_scim_target_deactivates_users_who_were_created_since() {
-    let last = World::new();
-    let staff = last.group(1, "staff", None);
-    last.receiver(&json!({ "kind": "scim", "url": URL, "groups": ["staff"] })).unwrap();
+    let last = Fixture::new();
+    let staff = last.create_group(1, "staff", None);
+    last.set_subscription(&json!({ "kind": "scim", "url": URL, "groups": ["staff"] })).unwrap();
     let past = last.restore_point();
-    let eve = last.crowd(1)[0];
+    let eve = last.create_users(1)[0];
     for member in [eve, MIRA] {
         last.join(member, staff);
     }
@@ -241,8 +253,8 @@ fn after_a_restore_a_scim_target_deactivates_users_who_were_created_since() {
 
 #[test]
 fn every_webhook_is_notified_of_a_restore() {
-    let last = World::new();
-    last.receiver(&json!({ "url": URL, "events": ["user."] })).unwrap();
+    let last = Fixture::new();
+    last.set_subscription(&json!({ "url": URL, "events": ["user."] })).unwrap();
     let new = last.restore_point().restore(&last);
     new.run(|tx| enable(tx, &vo(), "crm", EnableSubscriptionRequest::default(), &root())).unwrap();
     let bodies = new.deliver();
@@ -255,11 +267,13 @@ fn erasure_is_delivered_as_a_deletion_with_the_id_that_the_subscriber_knows() {
     for fields in
         [json!({ "url": URL, "events": ["user."] }), json!({ "kind": "ssf", "url": URL, "application": "wiki" })]
     {
-        let (fixture, pseudonym) = (World::new(), UserId([77; 16]));
-        fixture.receiver(&fields).unwrap();
-        fixture.decided(|tx| erasure::erase(tx, &vo(), MIRA, pseudonym, &root()));
-        let events =
-            fixture.memory.look(|view| DeliveryTarget::load(view, &(vo(), "crm".to_owned()))?.unwrap().read_events(view)).unwrap();
+        let (fixture, pseudonym) = (Fixture::new(), UserId([77; 16]));
+        fixture.set_subscription(&fields).unwrap();
+        fixture.run_operation(|tx| erasure::erase(tx, &vo(), MIRA, pseudonym, &root()));
+        let events = fixture
+            .memory
+            .with_view(|view| DeliveryTarget::load(view, &(vo(), "crm".to_owned()))?.unwrap().read_events(view))
+            .unwrap();
         let [.., deletion, erasure] = &events[..] else { panic!("{events:?}") };
         assert!(deletion.resume_after < erasure.position, "a failure between the two must not skip the second");
         let mut bodies = fixture.deliver();
@@ -270,38 +284,41 @@ fn erasure_is_delivered_as_a_deletion_with_the_id_that_the_subscriber_knows() {
             assert_eq!(event_types(&bodies), ["user.delete", "user.erase"]);
         }
         assert!(bodies[0].contains(&MIRA.to_string()), "{bodies:?}");
-        fixture.pass(Duration::from_hours(14 * 24));
-        assert_eq!(fixture.memory.look(|view| erasure::load_original_id(view, &vo(), pseudonym)).unwrap(), None);
+        fixture.advance_time(Duration::from_hours(14 * 24));
+        assert_eq!(fixture.memory.with_view(|view| erasure::load_original_id(view, &vo(), pseudonym)).unwrap(), None);
     }
 }
 
 #[test]
 fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
-    let fixture = World::new();
-    let (lab, sub, ends_ms) =
-        (fixture.group(1, "lab", None), fixture.group(2, "sub", Some(1)), woad_test_realm::NOW_MS + 60_000);
+    let fixture = Fixture::new();
+    let (lab, sub, ends_ms) = (
+        fixture.create_group(1, "lab", None),
+        fixture.create_group(2, "sub", Some(1)),
+        woad_test_realm::NOW_MS + 60_000,
+    );
     let join = |user, group, ends_ms| {
         let (span, by) = (Some(group::MembershipPeriod { starts_ms: 0, ends_ms }), user::Provenance::Administrator);
-        fixture.decided(|tx| group::add_member(tx, &vo(), user, group, span, by, &root()));
+        fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, span, by, &root()));
     };
-    fixture.decided(|tx| user::set_end_time(tx, &vo(), BEN, Some(ends_ms), &root()));
-    fixture.receiver(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
+    fixture.run_operation(|tx| user::set_end_time(tx, &vo(), BEN, Some(ends_ms), &root()));
+    fixture.set_subscription(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
     let cursor = fixture.run_schedule(ScheduleCursor::default());
     join(MIRA, sub, ends_ms);
     let joined: Value = serde_json::from_str(&fixture.deliver()[0]).unwrap();
     assert_eq!(joined["data"]["joined"], json!([sub.to_string(), lab.to_string()]));
     // More end times than fit in one transaction. One is extended, and one is removed.
-    let members = fixture.crowd(60);
+    let members = fixture.create_users(60);
     for user in &members {
         join(*user, sub, ends_ms);
     }
     let cursor = fixture.run_schedule(cursor);
     join(members[0], lab, 0);
-    fixture.decided(|tx| group::remove_member(tx, &vo(), members[1], lab, &root()));
+    fixture.run_operation(|tx| group::remove_member(tx, &vo(), members[1], lab, &root()));
     fixture.run_schedule(cursor);
     let deliver_all = || event_types(&(0..4).flat_map(|_| fixture.deliver()).collect::<Vec<_>>());
     assert!(!deliver_all().iter().any(|kind| kind.as_str().unwrap().contains("expire")));
-    fixture.pass(Duration::from_mins(1));
+    fixture.advance_time(Duration::from_mins(1));
     // Each new leader starts without a cursor.
     for expected in [[1, 2 * 61 - 3], [0, 0]] {
         fixture.run_schedule(ScheduleCursor::default());
@@ -316,30 +333,33 @@ fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
 #[test]
 fn roles_and_memberships_that_start_or_end_by_the_clock_have_one_event() {
     for is_new_leader in [false, true] {
-        let fixture = World::new();
-        fixture.receiver(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
-        let (lab, span) = (fixture.group(1, "lab", None), group::MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) });
+        let fixture = Fixture::new();
+        fixture.set_subscription(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
+        let (lab, span) =
+            (fixture.create_group(1, "lab", None), group::MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) });
         let cursor = fixture.run_schedule(ScheduleCursor::default());
-        fixture.decided(|tx| {
+        fixture.run_operation(|tx| {
             group::add_member(tx, &vo(), MIRA, lab, Some(span), user::Provenance::Administrator, &root())
         });
         for holder in [User(BEN), Group(lab)] {
-            fixture.decided(|tx| woad_identity::role::grant(tx, &vo(), Role::Auditor, holder, Some(hour(2)), &root()));
+            fixture.run_operation(|tx| {
+                woad_identity::role::grant(tx, &vo(), Role::Auditor, holder, Some(hour(2)), &root())
+            });
             for name in ["wiki/editor", "wiki/revoked", "wiki/deleted"] {
-                fixture.define(name, &[]);
-                fixture.run(|tx| role::grant(tx, &vo(), (&named(name), holder), span, &root())).unwrap();
+                fixture.define_role(name, &[]);
+                fixture.run(|tx| role::grant(tx, &vo(), (&role_name(name), holder), span, &root())).unwrap();
             }
         }
         let cursor = fixture.run_schedule(if is_new_leader { ScheduleCursor::default() } else { cursor });
         for holder in [User(BEN), Group(lab)] {
-            fixture.run(|tx| role::revoke(tx, &vo(), (&named("wiki/revoked"), holder), &root())).unwrap();
+            fixture.run(|tx| role::revoke(tx, &vo(), (&role_name("wiki/revoked"), holder), &root())).unwrap();
         }
-        fixture.run(|tx| role::delete(tx, &vo(), &named("wiki/deleted"), &root())).unwrap();
-        fixture.define("wiki/deleted", &[]);
+        fixture.run(|tx| role::delete(tx, &vo(), &role_name("wiki/deleted"), &root())).unwrap();
+        fixture.define_role("wiki/deleted", &[]);
         let cursor = fixture.run_schedule(cursor);
         fixture.deliver();
         let events_after_an_hour = || {
-            fixture.pass(Duration::from_hours(1));
+            fixture.advance_time(Duration::from_hours(1));
             fixture.run_schedule(cursor);
             let bodies = fixture.deliver().into_iter().map(|body| serde_json::from_str::<Value>(&body).unwrap());
             bodies.map(|body| json!([body["type"], body["data"]["role"]])).collect::<Value>()
@@ -368,15 +388,16 @@ fn roles_and_memberships_that_start_or_end_by_the_clock_have_one_event() {
 
 #[test]
 fn a_role_that_was_made_permanent_has_no_expiry_event() {
-    let fixture = World::new();
-    fixture.receiver(&json!({ "url": URL, "events": ["user.expire_role"] })).unwrap();
-    for role in [Role::Administrator, Role::Reader, Role::Auditor, Role::Manager(fixture.group(1, "lab", None))] {
+    let fixture = Fixture::new();
+    fixture.set_subscription(&json!({ "url": URL, "events": ["user.expire_role"] })).unwrap();
+    for role in [Role::Administrator, Role::Reader, Role::Auditor, Role::Manager(fixture.create_group(1, "lab", None))]
+    {
         for (user, ends_ms) in [(MIRA, Some(hour(1))), (BEN, Some(hour(1))), (BEN, None)] {
-            fixture.decided(|tx| woad_identity::role::grant(tx, &vo(), role, User(user), ends_ms, &root()));
+            fixture.run_operation(|tx| woad_identity::role::grant(tx, &vo(), role, User(user), ends_ms, &root()));
             fixture.run_schedule(ScheduleCursor::default());
         }
     }
-    fixture.pass(Duration::from_hours(1));
+    fixture.advance_time(Duration::from_hours(1));
     fixture.run_schedule(ScheduleCursor::default());
     let bodies = fixture.deliver();
     assert!(bodies.len() == 4 && bodies.iter().all(|body| body.contains(&MIRA.to_string())), "{bodies:?}");

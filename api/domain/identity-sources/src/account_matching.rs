@@ -1,13 +1,13 @@
 //! Matches a user from an identity source to a local account. Email addresses are never used for matching.
 
 use raft_store_core::{AbortError, Read, StoredRecord};
-use woad_identity::user::{LinkedIdentity, SourceLink, Provenance, User, Users};
+use woad_identity::user::{LinkedIdentity, Provenance, SourceLink, User, Users};
 use woad_identity::{SourceId, domain};
 use woad_settings::identity_source;
 
 use crate::mapping::MappedUser;
-use crate::user_names;
 use crate::source::{LOCAL, SourceConfig};
+use crate::user_names;
 
 /// The reason why a user from an identity source has no account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -68,7 +68,11 @@ pub(crate) fn match_account(
 ) -> Result<Result<AccountMatch, NoAccountReason>, AbortError> {
     let by_identity = |identity| domain::user::find_by_identity(read, &source.realm, identity);
     if let Some(found) = account.map(|account| by_identity(account.identity_key())).transpose()?.flatten() {
-        return Ok(Ok(if found.row.is_from_source(&source.id) { AccountMatch::Managed(found) } else { AccountMatch::Linked(found) }));
+        return Ok(Ok(if found.row.is_from_source(&source.id) {
+            AccountMatch::Managed(found)
+        } else {
+            AccountMatch::Linked(found)
+        }));
     }
     if let Some(found) = by_identity(SourceLink::external_id_key(&source.id, &mapped_user.external_id))? {
         // After the issuer has changed, the same ID may belong to a different user.
@@ -76,12 +80,20 @@ pub(crate) fn match_account(
         return Ok(if is_other_user { Err(NoAccountReason::IdTaken) } else { Ok(AccountMatch::Managed(found)) });
     }
     // Never match by name in a federation, where any IdP could send any name.
-    if source.is_on(identity_source::FEDERATION) { Ok(Ok(AccountMatch::NotFound)) } else { match_by_name(read, source, mapped_user) }
+    if source.is_on(identity_source::FEDERATION) {
+        Ok(Ok(AccountMatch::NotFound))
+    } else {
+        match_by_name(read, source, mapped_user)
+    }
 }
 
 /// Finds a user with the same name whom an administrator moved to this source without an external ID, or who belongs to
 /// the source in `move_from`.
-fn match_by_name(read: &impl Read, source: &SourceConfig, mapped_user: &MappedUser) -> Result<Result<AccountMatch, NoAccountReason>, AbortError> {
+fn match_by_name(
+    read: &impl Read,
+    source: &SourceConfig,
+    mapped_user: &MappedUser,
+) -> Result<Result<AccountMatch, NoAccountReason>, AbortError> {
     let from = source.text(identity_source::MOVE_FROM);
     let base_name = user_names::sanitise(&mapped_user.login, &source.id);
     let suffixed_name = SourceId::parse(from).ok().map(|from| user_names::add_suffix(&base_name, &from));

@@ -30,7 +30,9 @@ pub(crate) fn compile_full_match(pattern: &str) -> Result<Regex, String> {
     let compile = |pattern: &str| RegexBuilder::new(pattern).size_limit(MAX_REGEX_BYTES).build();
     // Compile the pattern on its own first, so that a stray bracket cannot close the enclosing group.
     let compiled = compile(pattern).and_then(|_| compile(&format!("^(?:{pattern})$")));
-    compiled.map_err(|error| format!("invalid regular expression: {}", error.to_string().lines().last().unwrap_or_default()))
+    compiled.map_err(|error| {
+        format!("invalid regular expression: {}", error.to_string().lines().last().unwrap_or_default())
+    })
 }
 
 impl AdmissionRule {
@@ -160,8 +162,8 @@ mod tests {
             ("has(a", ") is expected at the end"),
             ("has(a) x", "the end is expected before x"),
             ("and()", "a name is expected"),
-            ("is(a)", "in place of is"),
-            ("matches(a, 'x)|(.*')", "no regular expression"),
+            ("is(a)", "instead of is"),
+            ("matches(a, 'x)|(.*')", "invalid regular expression"),
             ("matches(a, \"b)", "a quote is not closed"),
             (&deep, "at most 16"),
         ] {

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Read};
 use serde::{Deserialize, Serialize};
-use woad_identity::client::{AuthMethod, AuthenticatedClient};
 use woad_identity::access_blocker::{self, AccessMethod};
+use woad_identity::client::{AuthMethod, AuthenticatedClient};
 use woad_identity::{RealmId, UserId, domain};
 
 /// The scope that a client needs to query Woad's endpoint.
@@ -65,6 +65,11 @@ pub fn build_response(
     let groups = domain::group::effective_groups(read, realm, user.key.1)?;
     Ok(Ok(EndpointResponse {
         groups: groups.into_iter().map(|group| EndpointGroup { name: group.full_name }).collect(),
-        authorizations: user.row.attributes.into_iter().map(|attribute| (attribute.name, vec![attribute.value])).collect(),
+        authorizations: user
+            .row
+            .attributes
+            .into_iter()
+            .map(|attribute| (attribute.name, vec![attribute.value]))
+            .collect(),
     }))
 }

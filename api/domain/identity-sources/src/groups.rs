@@ -42,7 +42,8 @@ pub struct ResolvedGroup {
 
 impl ResolvedGroup {
     fn load(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Self>, AbortError> {
-        let ancestors = lookup::load_ancestry(tx, realm, id)?.map(|chain| chain.iter().skip(1).map(|group| group.key.1).collect());
+        let ancestors =
+            lookup::load_ancestry(tx, realm, id)?.map(|chain| chain.iter().skip(1).map(|group| group.key.1).collect());
         Ok(ancestors.map(|ancestors| Self { id, ancestors, is_new: false }))
     }
 }
@@ -63,7 +64,8 @@ pub(crate) fn list_retained(
     let mut retained = Vec::new();
     if has_unresolved {
         let mappings = source.text(identity_source::GROUP_MAP).lines().filter_map(parse_group_mapping);
-        let mapped: Vec<_> = mappings.map(|(_, local_name)| resolve_group(view, realm, local_name)).collect::<Result<_, _>>()?;
+        let mapped: Vec<_> =
+            mappings.map(|(_, local_name)| resolve_group(view, realm, local_name)).collect::<Result<_, _>>()?;
         for id in source_groups.iter().filter_map(|id| id.as_slice().try_into().ok()).map(GroupId) {
             let is_own = lookup::get(view, realm, id)?.is_some_and(|group| group.row.source == source.id.as_str());
             if !is_own && !mapped.contains(&Some(id)) {
@@ -99,7 +101,8 @@ pub fn find_or_create(
     let bound = GroupId::parse(parent).map_or(Ok(None), |id| lookup::full_name(tx, &source.realm, id))?;
     let parents =
         bound.as_deref().unwrap_or(parent).split('/').filter(|leaf| !leaf.is_empty()).map(|leaf| (leaf, false));
-    let (mut resolved, mut full_name) = (ResolvedGroup { id: ROOT, ancestors: Vec::new(), is_new: false }, String::new());
+    let (mut resolved, mut full_name) =
+        (ResolvedGroup { id: ROOT, ancestors: Vec::new(), is_new: false }, String::new());
     for (leaf, is_own) in parents.chain(own.iter().map(|leaf| (leaf.as_str(), true))) {
         let parent = Some(resolved.id).filter(|id| *id != ROOT);
         resolved.ancestors.extend(parent);
@@ -145,7 +148,12 @@ fn derive_group_id(seed: &[u8; 16], full_name: &str) -> GroupId {
 }
 
 /// Adds a new user to the source's default groups. The realm, not the source, controls these memberships afterwards.
-pub(crate) fn join_defaults(tx: &mut Tx<'_>, source: &SourceConfig, user: UserId, actor: &Caller) -> Result<(), AbortError> {
+pub(crate) fn join_defaults(
+    tx: &mut Tx<'_>,
+    source: &SourceConfig,
+    user: UserId,
+    actor: &Caller,
+) -> Result<(), AbortError> {
     if let Some(organisation) = woad_identity::organisation::find_by_source(tx, &source.realm, &source.id)? {
         let _ = group::add_member(tx, &source.realm, user, organisation.key.1, None, Provenance::Provisioning, actor)?;
     }
@@ -181,7 +189,8 @@ pub(crate) fn sync_memberships(
     let (upstream, local): (Vec<_>, Vec<_>) =
         memberships.iter().partition(|item| item.row.provenance == Provenance::IdentitySource.to_stored());
     let obsolete = upstream.iter().map(|item| item.key.2).filter(|id| !desired.contains(id));
-    let (mut to_remove, implied): (Vec<GroupId>, Vec<GroupId>) = obsolete.partition(|id| source_groups.contains(&id.0.to_vec()));
+    let (mut to_remove, implied): (Vec<GroupId>, Vec<GroupId>) =
+        obsolete.partition(|id| source_groups.contains(&id.0.to_vec()));
     if !implied.is_empty() {
         // The user joined these groups only because they are ancestors of another group. A local membership may still
         // need them.

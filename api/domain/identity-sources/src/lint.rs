@@ -66,7 +66,9 @@ pub fn check_groups(
     let page = read_access.groups(after, PAGE_SIZE)?;
     let mut findings = Vec::new();
     for group in page.iter().filter(|group| group.row.labels.iter().all(|label| label.name != IGNORE_LABEL)) {
-        let name_finding = detect_personal_data(&group.row.name).or(detect_user_name(view, realm, &group.row.name)?).map(|description| ("", description));
+        let name_finding = detect_personal_data(&group.row.name)
+            .or(detect_user_name(view, realm, &group.row.name)?)
+            .map(|description| ("", description));
         let attributes =
             group.row.attributes.iter().filter_map(|one| Some((one.name.as_str(), detect_personal_data(&one.name)?)));
         for (attribute, looks_like) in name_finding.into_iter().chain(attributes) {

@@ -9,14 +9,14 @@ use woad_identity::text::to_single_line;
 use woad_identity::user::{Attribute, SourceLink, UserPatch, limits};
 use woad_settings::identity_source::{self, SourceKind, SourceSetting};
 
-use crate::validate::InvalidSettingError;
+use crate::admission_rule::{self, AdmissionRule};
 use crate::claims::Claims;
 use crate::endpoint::EndpointResponse;
 use crate::groups::GroupPath;
 use crate::lint;
 use crate::profile::{MappableField, MappedProfile};
-use crate::admission_rule::{self, AdmissionRule};
 use crate::source::SourceConfig;
+use crate::validate::InvalidSettingError;
 
 /// The maximum number of a user's groups that are considered. It exceeds the number of groups that a user can belong to
 /// in Woad.
@@ -73,7 +73,8 @@ impl MappedUser {
     pub fn name_and_email(&self) -> (String, String) {
         let value = |field| self.profile.as_ref().and_then(|profile| profile.value(field)).unwrap_or_default();
         let name = format!("{} {}", value(MappableField::GivenName), value(MappableField::FamilyName));
-        let name = Some(name.trim()).filter(|name| !name.is_empty()).unwrap_or_else(|| value(MappableField::DisplayName));
+        let name =
+            Some(name.trim()).filter(|name| !name.is_empty()).unwrap_or_else(|| value(MappableField::DisplayName));
         (name.to_owned(), value(MappableField::Email).to_owned())
     }
 }
@@ -115,16 +116,22 @@ pub struct UserMapping {
     group_map: BTreeMap<String, Vec<String>>,
 }
 
-fn parse_pairs<'a>(source: &'a SourceConfig, setting: &SourceSetting) -> Result<Vec<(&'a str, &'a str)>, InvalidSettingError> {
+fn parse_pairs<'a>(
+    source: &'a SourceConfig,
+    setting: &SourceSetting,
+) -> Result<Vec<(&'a str, &'a str)>, InvalidSettingError> {
     let mut all: Vec<(&str, &str)> = Vec::new();
     for line in source.text(setting).lines() {
         let pair = line.split_once('=').map(|(local_name, source_name)| (local_name.trim(), source_name.trim()));
-        let pair = pair.filter(|(local_name, source_name)| !source_name.is_empty() && all.iter().all(|(known, _)| known != local_name));
-        all.push(
-            pair.ok_or_else(|| {
-                InvalidSettingError::new(setting, format!("expected NAME=SOURCE, with each name only once, but found {line}"))
-            })?,
-        );
+        let pair = pair.filter(|(local_name, source_name)| {
+            !source_name.is_empty() && all.iter().all(|(known, _)| known != local_name)
+        });
+        all.push(pair.ok_or_else(|| {
+            InvalidSettingError::new(
+                setting,
+                format!("expected NAME=SOURCE, with each name only once, but found {line}"),
+            )
+        })?);
     }
     Ok(all)
 }
@@ -133,12 +140,16 @@ fn is_valid_attribute(attribute: &Attribute) -> bool {
     UserPatch { attributes: Some(vec![attribute.clone()]), ..UserPatch::default() }.validate().is_ok()
 }
 
-fn parse_attribute_mapping(source: &SourceConfig, (name, rest): (&str, &str)) -> Result<AttributeMapping, InvalidSettingError> {
+fn parse_attribute_mapping(
+    source: &SourceConfig,
+    (name, rest): (&str, &str),
+) -> Result<AttributeMapping, InvalidSettingError> {
     let invalid_setting = |reason: String| InvalidSettingError::new(identity_source::ATTRIBUTES, reason);
     if !is_valid_attribute(&Attribute { name: name.to_owned(), ..Attribute::default() }) {
         return Err(invalid_setting(format!("{name} is not a letter followed by letters, digits, -, _ or .")));
     }
-    if let Some(description) = lint::detect_personal_data(name).filter(|_| source.is_on(identity_source::STRICT_NAMES)) {
+    if let Some(description) = lint::detect_personal_data(name).filter(|_| source.is_on(identity_source::STRICT_NAMES))
+    {
         return Err(invalid_setting(format!("{name} looks like {description}")));
     }
     let mut parts = rest.split('|').map(str::trim);
@@ -159,20 +170,33 @@ impl UserMapping {
     /// The first invalid setting. Saved settings are always valid.
     pub fn from_source(source: &SourceConfig) -> Result<Self, InvalidSettingError> {
         let non_empty = |setting| Some(source.text(setting)).filter(|text| !text.is_empty());
-        let pattern =
-            |setting| non_empty(setting).map(admission_rule::compile_full_match).transpose().map_err(|reason| InvalidSettingError::new(setting, reason));
+        let pattern = |setting| {
+            non_empty(setting)
+                .map(admission_rule::compile_full_match)
+                .transpose()
+                .map_err(|reason| InvalidSettingError::new(setting, reason))
+        };
         let field = |(name, from): (&str, &str)| {
             let known = MappableField::ALL.map(MappableField::name).join(", ");
-            let invalid_setting = || InvalidSettingError::new(identity_source::PROFILE, format!("expected one of {known}, but found {name}"));
-            Ok((MappableField::ALL.into_iter().find(|field| field.name() == name).ok_or_else(invalid_setting)?, from.to_owned()))
+            let invalid_setting = || {
+                InvalidSettingError::new(identity_source::PROFILE, format!("expected one of {known}, but found {name}"))
+            };
+            Ok((
+                MappableField::ALL.into_iter().find(|field| field.name() == name).ok_or_else(invalid_setting)?,
+                from.to_owned(),
+            ))
         };
         let mut group_map: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for line in source.text(identity_source::GROUP_MAP).lines() {
-            let invalid_setting = || InvalidSettingError::new(identity_source::GROUP_MAP, format!("expected THEIRS=OURS, but found {line}"));
+            let invalid_setting = || {
+                InvalidSettingError::new(identity_source::GROUP_MAP, format!("expected THEIRS=OURS, but found {line}"))
+            };
             let (source_name, local_name) = parse_group_mapping(line).ok_or_else(invalid_setting)?;
             group_map.entry(source_name.to_owned()).or_default().push(local_name.to_owned());
         }
-        let attributes = parse_pairs(source, identity_source::ATTRIBUTES)?.into_iter().map(|pair| parse_attribute_mapping(source, pair));
+        let attributes = parse_pairs(source, identity_source::ATTRIBUTES)?
+            .into_iter()
+            .map(|pair| parse_attribute_mapping(source, pair));
         Ok(Self {
             profile: parse_pairs(source, identity_source::PROFILE)?.into_iter().map(field).collect::<Result<_, _>>()?,
             attributes: attributes.collect::<Result<_, _>>()?,
@@ -196,7 +220,13 @@ impl UserMapping {
     /// Returns the name of every attribute or claim that the mapping reads.
     #[must_use]
     pub fn referenced_names(&self) -> BTreeSet<&str> {
-        let named = [identity_source::ID_FROM, identity_source::USER_NAME_FROM, identity_source::GROUPS_FROM, identity_source::ASSURANCE_FROM, identity_source::LOGIN_ATTRIBUTES];
+        let named = [
+            identity_source::ID_FROM,
+            identity_source::USER_NAME_FROM,
+            identity_source::GROUPS_FROM,
+            identity_source::ASSURANCE_FROM,
+            identity_source::LOGIN_ATTRIBUTES,
+        ];
         let mut all: BTreeSet<&str> = named.into_iter().flat_map(|setting| self.source.items(setting)).collect();
         all.extend(self.profile.iter().map(|(_, from)| from.as_str()));
         all.extend(self.attributes.iter().map(|mapping| mapping.from.as_str()));
@@ -208,7 +238,10 @@ impl UserMapping {
     #[must_use]
     pub fn is_groups_claim_missing(&self, source_attributes: &SourceAttributes) -> bool {
         let claim = self.source.text(identity_source::GROUPS_FROM);
-        self.is_authoritative() && !claim.is_empty() && source_attributes.groups.is_none() && source_attributes.claims.get_all(claim).is_none()
+        self.is_authoritative()
+            && !claim.is_empty()
+            && source_attributes.groups.is_none()
+            && source_attributes.claims.get_all(claim).is_none()
     }
 
     /// Returns whether groups and attributes come from the source's own claims, not from SCIM or an endpoint.
@@ -231,7 +264,8 @@ impl UserMapping {
             .or_else(|| source.items(identity_source::ID_FROM).find_map(|name| claims.first(name)));
         let id = id.filter(|id| woad_identity::text::validate(id, 1, limits::TEXT).is_ok());
         let external_id = id.ok_or_else(|| MappingError::MissingId(id_from.to_owned()))?.to_owned();
-        let login = source.items(identity_source::USER_NAME_FROM).find_map(|name| claims.first(name)).unwrap_or(&external_id);
+        let login =
+            source.items(identity_source::USER_NAME_FROM).find_map(|name| claims.first(name)).unwrap_or(&external_id);
         let mut user = MappedUser {
             login: to_single_line(login, limits::TEXT),
             external_id,
@@ -239,7 +273,8 @@ impl UserMapping {
             ..MappedUser::default()
         };
         if !source.is_on(identity_source::SCIM) {
-            let is_verified = claims.first("email_verified").map(|source_attributes| source_attributes.eq_ignore_ascii_case("true"));
+            let is_verified =
+                claims.first("email_verified").map(|source_attributes| source_attributes.eq_ignore_ascii_case("true"));
             let is_verified = is_verified.unwrap_or_else(|| source.is_on(identity_source::TRUST_ADDRESSES));
             user.profile = Some(MappedProfile::from_claims(&self.profile, claims, is_verified, &mut user.notes));
             user.assurance = map_assurance(source.text(identity_source::ASSURANCE_FROM), claims, &mut user.notes);
@@ -293,7 +328,9 @@ impl UserMapping {
         if !is_included || name.is_empty() {
             return Vec::new();
         }
-        if let Some(description) = lint::detect_personal_data(name).filter(|_| self.source.is_on(identity_source::STRICT_NAMES)) {
+        if let Some(description) =
+            lint::detect_personal_data(name).filter(|_| self.source.is_on(identity_source::STRICT_NAMES))
+        {
             notes.push(format!("a group was skipped because its name looks like {description}"));
             return Vec::new();
         }

@@ -4,8 +4,8 @@ use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
 use woad_identity::domain::{self, user as people};
-use woad_identity::user::{self, SourceLink, Provenance, Users, limits};
-use woad_identity::{Caller, ErrorClass, TxResult, SourceId, RealmId, ClassifiedError, UserId, text};
+use woad_identity::user::{self, Provenance, SourceLink, Users, limits};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, UserId, text};
 
 use crate::source::{LOCAL, SourceConfig};
 
@@ -95,8 +95,11 @@ pub(crate) fn reassign_user(
     });
     let Ok(mut moved) = people::set_source_link(tx, user, managed)? else { return Ok(None) };
     let entrusted = domain::elevated_caller(actor);
-    for account in
-        user.row.linked.iter().filter(|linked| linked.provenance == Provenance::IdentitySource.to_stored() && to.is_some())
+    for account in user
+        .row
+        .linked
+        .iter()
+        .filter(|linked| linked.provenance == Provenance::IdentitySource.to_stored() && to.is_some())
     {
         moved = user::unlink_identity(tx, realm, *id, account, &entrusted)?.into_inner().unwrap_or(moved);
     }
@@ -107,6 +110,12 @@ pub(crate) fn reassign_user(
         "from_manager": old.map_or(LOCAL, |old| &old.manager),
         "to_manager": to.map_or(LOCAL, |(source, _)| source.id.as_str()),
     });
-    domain::record_event(tx, &domain::access_from_verified_secret(realm, actor), "user.set_manager", &id.to_string(), changes)?;
+    domain::record_event(
+        tx,
+        &domain::access_from_verified_secret(realm, actor),
+        "user.set_manager",
+        &id.to_string(),
+        changes,
+    )?;
     Ok(Some(moved))
 }

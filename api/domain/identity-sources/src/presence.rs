@@ -22,12 +22,20 @@ pub fn set_missing(
 ) -> Result<StoredRecord<Users>, AbortError> {
     let is_change = |managed: &&SourceLink| managed.missing != missing && managed.read_ms <= read_ms;
     // Nodes running 0.3 would ignore the flag and drop it without an audit event.
-    let Some(managed) = user.row.managed.as_deref().filter(is_change).filter(|_| tx.level() >= ClusterLevel::RELEASE_0_4) else {
+    let Some(managed) =
+        user.row.managed.as_deref().filter(is_change).filter(|_| tx.level() >= ClusterLevel::RELEASE_0_4)
+    else {
         return Ok(user);
     };
     let managed = SourceLink { missing, read_ms, ..managed.clone() };
     let event = if missing { "idm.user_missing" } else { "idm.user_found" };
     let (actor, changes) = (source.as_caller(caller), json!({ "user": user.key.1.to_string() }));
-    domain::record_event(tx, &domain::access_from_verified_secret(&source.realm, &actor), event, source.id.as_str(), changes)?;
+    domain::record_event(
+        tx,
+        &domain::access_from_verified_secret(&source.realm, &actor),
+        event,
+        source.id.as_str(),
+        changes,
+    )?;
     Ok(domain::user::set_source_link(tx, &user, Some(managed))?.unwrap_or(user))
 }

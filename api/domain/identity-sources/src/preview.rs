@@ -50,7 +50,8 @@ pub struct MappingPreview {
 }
 
 fn load_snapshot(read: &impl Read, realm: &RealmId, id: Option<UserId>) -> Result<Option<AccountSnapshot>, AbortError> {
-    let Some(StoredRecord { key, row, .. }) = id.map(|id| domain::user::get(read, realm, id)).transpose()?.flatten() else {
+    let Some(StoredRecord { key, row, .. }) = id.map(|id| domain::user::get(read, realm, id)).transpose()?.flatten()
+    else {
         return Ok(None);
     };
     Ok(Some(AccountSnapshot {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use woad_identity::user::{PostalAddress, Email, EnterpriseAttributes, NameParts, Phone, User, UserPatch};
+use woad_identity::user::{Email, EnterpriseAttributes, NameParts, Phone, PostalAddress, User, UserPatch};
 
 use crate::claims::Claims;
 
@@ -76,8 +76,9 @@ impl MappableField {
             Self::FamilyName => patch.name = Some(NameParts { family: text, formatted: String::new(), ..name }),
             Self::DisplayName => patch.display_name = Some(text),
             Self::Email => {
-                patch.emails =
-                    Some(values.map(|value| Email { value, primary: true, verified: true, ..Email::default() }).collect());
+                patch.emails = Some(
+                    values.map(|value| Email { value, primary: true, verified: true, ..Email::default() }).collect(),
+                );
             }
             Self::Phone => {
                 patch.phones = Some(values.map(|value| Phone { value, primary: true, ..Phone::default() }).collect());
@@ -86,10 +87,12 @@ impl MappableField {
             Self::Affiliation => patch.affiliation = Some(text),
             Self::Language => patch.preferred_language = Some(text),
             Self::Department => {
-                patch.enterprise = Some(EnterpriseAttributes { department: text, ..row.enterprise.clone().unwrap_or_default() });
+                patch.enterprise =
+                    Some(EnterpriseAttributes { department: text, ..row.enterprise.clone().unwrap_or_default() });
             }
             Self::Location => {
-                patch.addresses = Some(values.map(|locality| PostalAddress { locality, ..PostalAddress::default() }).collect());
+                patch.addresses =
+                    Some(values.map(|locality| PostalAddress { locality, ..PostalAddress::default() }).collect());
             }
         }
     }

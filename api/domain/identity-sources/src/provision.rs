@@ -8,9 +8,9 @@ use woad_identity::group::{self, CreateGroupError, GroupPatch, Groups, InvalidGr
 use woad_identity::password::PasswordHash;
 use woad_identity::realm::Realms;
 use woad_identity::user::{
-    self, CreateUserError, SourceLink, NewUser, Provenance, UpdateUserError, User, UserPatch, Users, changed_fields,
+    self, CreateUserError, NewUser, Provenance, SourceLink, UpdateUserError, User, UserPatch, Users, changed_fields,
 };
-use woad_identity::{Caller, ErrorClass, TxResult, GroupId, RealmId, ClassifiedError, UserId};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, GroupId, RealmId, TxResult, UserId};
 use woad_settings::identity_source;
 
 use crate::source::SourceConfig;
@@ -68,7 +68,8 @@ impl ScimSource {
     /// When the key is not valid, or storage fails.
     pub fn from_caller(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Self, AbortError> {
         access::authorize(read, realm, caller, Permission::ProvisionFromSource)?;
-        let source = SourceConfig::load(read, realm, caller.source_id().ok_or_else(denied_error)?)?.ok_or_else(denied_error)?;
+        let source =
+            SourceConfig::load(read, realm, caller.source_id().ok_or_else(denied_error)?)?.ok_or_else(denied_error)?;
         Ok(Self { actor: source.as_caller(caller), source })
     }
 
@@ -111,7 +112,8 @@ impl ScimSource {
         let (login, id) =
             (fields.user_name.as_deref().unwrap_or_default(), fields.external_id.as_deref().unwrap_or_default());
         for identity in [SourceLink::login_key(&source.id, login), SourceLink::external_id_key(&source.id, id)] {
-            if people::find_by_identity(read, &source.realm, identity)?.is_some_and(|other| Some(other.key.1) != own_id) {
+            if people::find_by_identity(read, &source.realm, identity)?.is_some_and(|other| Some(other.key.1) != own_id)
+            {
                 return Ok(None);
             }
         }
@@ -147,7 +149,8 @@ impl ScimSource {
             changed_fields(&User::default(), &new.row).into_iter().filter(is_managed).map(str::to_owned).collect();
         let (login, external_id) = (login.unwrap_or_default().to_owned(), new.row.external_id.clone());
         let managed = SourceLink { login, external_id, fields, provisioned: true, ..before };
-        people::set_source_link(tx, new, Some(managed))?.map_err(|_| AbortError::corrupt("user name at an identity source"))
+        people::set_source_link(tx, new, Some(managed))?
+            .map_err(|_| AbortError::corrupt("user name at an identity source"))
     }
 
     /// Creates a user.
@@ -167,7 +170,9 @@ impl ScimSource {
         let (local, password) =
             (NewUser { id: new.id, fields, provenance: UPSTREAM }, password.filter(|_| self.can_set_passwords()));
         let created = match user::create(tx, realm, &local, password, &self.actor)?.into_inner() {
-            Ok(created) => self.record_managed_fields(tx, &User::default(), &created, new.fields.user_name.as_deref())?,
+            Ok(created) => {
+                self.record_managed_fields(tx, &User::default(), &created, new.fields.user_name.as_deref())?
+            }
             Err(error) => return Ok(TxDecision::NoWrite(Err(error.into()))),
         };
         groups::join_defaults(tx, &self.source, new.id, &self.actor)?;
@@ -190,7 +195,9 @@ impl ScimSource {
             return Ok(TxDecision::NoWrite(Err(ProvisionUserError::NameTaken)));
         };
         Ok(match user::update(tx, realm, id, &local, None, UPSTREAM, &self.actor)?.into_inner() {
-            Ok(new) => TxDecision::Commit(Ok(self.record_managed_fields(tx, &old.row, &new, fields.user_name.as_deref())?)),
+            Ok(new) => {
+                TxDecision::Commit(Ok(self.record_managed_fields(tx, &old.row, &new, fields.user_name.as_deref())?))
+            }
             Err(error) => TxDecision::NoWrite(Err(error.into())),
         })
     }
@@ -200,9 +207,13 @@ impl ScimSource {
     /// # Errors
     /// When the name looks like personal data.
     pub fn validate_group_name(&self, patch: &GroupPatch) -> Result<(), InvalidGroupError> {
-        let is_personal =
-            self.source.is_on(identity_source::STRICT_NAMES) && patch.name.as_deref().and_then(lint::detect_personal_data).is_some();
-        if is_personal { Err(InvalidGroupError { field: "displayName", reason: "looks like personal data" }) } else { Ok(()) }
+        let is_personal = self.source.is_on(identity_source::STRICT_NAMES)
+            && patch.name.as_deref().and_then(lint::detect_personal_data).is_some();
+        if is_personal {
+            Err(InvalidGroupError { field: "displayName", reason: "looks like personal data" })
+        } else {
+            Ok(())
+        }
     }
 
     /// Resolves the parent of a group, given the parent that the source specified. `seed` is fresh randomness.
@@ -227,7 +238,9 @@ impl ScimSource {
     /// # Errors
     /// Inner: see [`CreateGroupError`]; the transaction must not be committed in that case.
     pub fn create_group(&self, tx: &mut Tx<'_>, new: &NewGroup) -> TxResult<StoredRecord<Groups>, CreateGroupError> {
-        if let Err(invalid) = self.validate_group_name(&GroupPatch { name: Some(new.name.clone()), ..GroupPatch::default() }) {
+        if let Err(invalid) =
+            self.validate_group_name(&GroupPatch { name: Some(new.name.clone()), ..GroupPatch::default() })
+        {
             return Ok(TxDecision::NoWrite(Err(invalid.into())));
         }
         let parent = match self.resolve_parent(tx, new.parent, &new.id.0)?.into_inner() {
@@ -242,7 +255,13 @@ impl ScimSource {
     ///
     /// # Errors
     /// Inner: see [`MembershipError`]; nothing is written in that case.
-    pub fn set_member(&self, tx: &mut Tx<'_>, id: GroupId, user: UserId, is_member: bool) -> TxResult<(), MembershipError> {
+    pub fn set_member(
+        &self,
+        tx: &mut Tx<'_>,
+        id: GroupId,
+        user: UserId,
+        is_member: bool,
+    ) -> TxResult<(), MembershipError> {
         let (realm, actor) = (&self.source.realm, self.authorize_group(tx, id)?);
         if self.source.find_user(tx, user)?.is_none() {
             return Ok(TxDecision::NoWrite(Err(MembershipError::UserNotFound)));

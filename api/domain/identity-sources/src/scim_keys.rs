@@ -5,9 +5,9 @@ use std::fmt::Write as _;
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
-use woad_identity::identity_source::{self, ScimKeysOfSource, ScimKey, ScimKeys};
+use woad_identity::identity_source::{self, ScimKey, ScimKeys, ScimKeysOfSource};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity::{Caller, ErrorClass, TxResult, SourceId, RealmId, ClassifiedError, domain};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, domain};
 
 use crate::source::SourceConfig;
 
@@ -85,8 +85,11 @@ pub fn add(
         return Ok(TxDecision::NoWrite(Err(error)));
     }
     let now = tx.now();
-    let row =
-        ScimKey { created_ms: now.0, ends_ms: if lifetime_ms == 0 { 0 } else { now.plus_ms(lifetime_ms).0 }, used_ms: 0 };
+    let row = ScimKey {
+        created_ms: now.0,
+        ends_ms: if lifetime_ms == 0 { 0 } else { now.plus_ms(lifetime_ms).0 },
+        used_ms: 0,
+    };
     let changes = json!({ "key": format_id(&key.hash()), "ends_ms": row.ends_ms });
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<ScimKeys>((realm.clone(), id.clone(), key.hash()), row)?;
@@ -98,10 +101,18 @@ pub fn add(
 ///
 /// # Errors
 /// Inner: see [`ScimKeyError`]; nothing is written in that case.
-pub fn remove(tx: &mut Tx<'_>, (realm, id): (&RealmId, &SourceId), key: &str, caller: &Caller) -> TxResult<(), ScimKeyError> {
+pub fn remove(
+    tx: &mut Tx<'_>,
+    (realm, id): (&RealmId, &SourceId),
+    key: &str,
+    caller: &Caller,
+) -> TxResult<(), ScimKeyError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
-    let Some(source) = SourceConfig::load(tx, realm, id)? else { return Ok(TxDecision::NoWrite(Err(ScimKeyError::SourceNotFound))) };
-    let Some(found) = list(tx, &source)?.into_iter().find(|stored| format_id(&stored.key.2).eq_ignore_ascii_case(key)) else {
+    let Some(source) = SourceConfig::load(tx, realm, id)? else {
+        return Ok(TxDecision::NoWrite(Err(ScimKeyError::SourceNotFound)));
+    };
+    let Some(found) = list(tx, &source)?.into_iter().find(|stored| format_id(&stored.key.2).eq_ignore_ascii_case(key))
+    else {
         return Ok(TxDecision::NoWrite(Err(ScimKeyError::KeyNotFound)));
     };
     tx.delete::<ScimKeys>(&found.key)?;
@@ -114,8 +125,13 @@ pub fn remove(tx: &mut Tx<'_>, (realm, id): (&RealmId, &SourceId), key: &str, ca
 ///
 /// # Errors
 /// When storage fails.
-pub fn authenticate(read: &impl Read, (realm, id): (&RealmId, &SourceId), key: &TokenHash) -> Result<Option<bool>, AbortError> {
-    Ok(identity_source::find_valid_key(read, realm, id, key)?.map(|key| key.row.used_ms + USE_RECORDING_INTERVAL_MS <= read.now().0))
+pub fn authenticate(
+    read: &impl Read,
+    (realm, id): (&RealmId, &SourceId),
+    key: &TokenHash,
+) -> Result<Option<bool>, AbortError> {
+    Ok(identity_source::find_valid_key(read, realm, id, key)?
+        .map(|key| key.row.used_ms + USE_RECORDING_INTERVAL_MS <= read.now().0))
 }
 
 /// Records that a key was used.

@@ -7,7 +7,7 @@ use std::time::Duration;
 use raft_store_core::{AbortError, Read, Revision, SealedValue, StoredRecord, View};
 use woad_identity::identity_source::IdentitySources;
 use woad_identity::user::Users;
-use woad_identity::{Caller, SourceId, RealmId, UserId, domain};
+use woad_identity::{Caller, RealmId, SourceId, UserId, domain};
 use woad_settings::identity_source::{self, SourceKind, SourceSetting};
 use zeroize::Zeroizing;
 
@@ -93,14 +93,20 @@ impl SourceConfig {
     /// # Errors
     /// When storage fails.
     pub fn is_current(&self, read: &impl Read) -> Result<bool, AbortError> {
-        Ok(woad_identity::identity_source::get(read, &self.realm, &self.id)?.is_some_and(|stored| stored.revision == self.revision))
+        Ok(woad_identity::identity_source::get(read, &self.realm, &self.id)?
+            .is_some_and(|stored| stored.revision == self.revision))
     }
 
     /// Lists at most `limit` of the source's users by ID, starting after `after`.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn list_users(&self, view: &View<'_>, after: Option<UserId>, limit: usize) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+    pub fn list_users(
+        &self,
+        view: &View<'_>,
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<Vec<StoredRecord<Users>>, AbortError> {
         domain::user::list_by_source(view, &self.realm, &self.id, after, limit)
     }
 
@@ -176,7 +182,9 @@ impl SourceConfig {
     #[must_use]
     pub fn is_synchronised(&self) -> bool {
         self.kind == SourceKind::Ldap
-            || [identity_source::METADATA_URLS, identity_source::MDQ_URL].iter().any(|setting| !self.text(setting).is_empty())
+            || [identity_source::METADATA_URLS, identity_source::MDQ_URL]
+                .iter()
+                .any(|setting| !self.text(setting).is_empty())
     }
 
     /// Returns whether the source can be queried about a user who is not present.

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use raft_store_core::{AbortError, EvaluatedTx, Read, Revision, SealedValue, Tx, TxDecision, View};
 use serde_json::{Map, Value, json};
 use woad_identity::access::{self, Permission};
-use woad_identity::identity_source::{IdentitySource, IdentitySources, ScimKeysOfSource, ScimKeys, SyncStates};
+use woad_identity::identity_source::{IdentitySource, IdentitySources, ScimKeys, ScimKeysOfSource, SyncStates};
 use woad_identity::references::ReferenceTarget;
-use woad_identity::{Caller, ErrorClass, TxResult, SourceId, RealmId, ClassifiedError, domain};
-use woad_settings::identity_source::{self, PRESETS, SETTINGS, SourceSetting, SettingType};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, domain};
+use woad_settings::identity_source::{self, PRESETS, SETTINGS, SettingType, SourceSetting};
 use zeroize::Zeroizing;
 
-use crate::validate::{self, InvalidSettingError};
 use crate::source::SourceConfig;
+use crate::validate::{self, InvalidSettingError};
 
 /// The maximum number of identity sources per realm. Every sign-in page and every token refresh reads all of them.
 const MAX_SOURCES: usize = 50;
@@ -21,8 +21,14 @@ const MAX_SOURCES: usize = 50;
 /// otherwise the caller could have it sent to their own server.
 const SECRET_DESTINATIONS: [(&SourceSetting, &[&SourceSetting]); 4] = [
     (identity_source::BIND_PASSWORD, &[identity_source::SERVERS]),
-    (identity_source::CLIENT_SECRET, &[identity_source::ISSUER, identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL]),
-    (identity_source::PRIVATE_KEY, &[identity_source::ISSUER, identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL]),
+    (
+        identity_source::CLIENT_SECRET,
+        &[identity_source::ISSUER, identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL],
+    ),
+    (
+        identity_source::PRIVATE_KEY,
+        &[identity_source::ISSUER, identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL],
+    ),
     (identity_source::ENDPOINT_PASSWORD, &[identity_source::ENDPOINT]),
 ];
 
@@ -41,9 +47,13 @@ impl SourceChange {
     /// Returns whether this change creates a SAML source without a key, so that one must be generated first.
     #[must_use]
     pub fn needs_saml_key(&self) -> bool {
-        let is_saml =
-            |name: &String| PRESETS.iter().any(|preset| preset.id.eq_ignore_ascii_case(name) && preset.kind == identity_source::SourceKind::Saml);
-        self.preset.as_ref().is_some_and(is_saml) && self.values.get(identity_source::SAML_KEY.name).is_none_or(Option::is_none)
+        let is_saml = |name: &String| {
+            PRESETS
+                .iter()
+                .any(|preset| preset.id.eq_ignore_ascii_case(name) && preset.kind == identity_source::SourceKind::Saml)
+        };
+        self.preset.as_ref().is_some_and(is_saml)
+            && self.values.get(identity_source::SAML_KEY.name).is_none_or(Option::is_none)
     }
 
     /// Returns whether this change creates a source for a provider in an OpenID Federation.
@@ -93,7 +103,9 @@ impl ClassifiedError for SourceChangeError {
             Self::RevisionMismatch => (ErrorClass::Stale, "changed"),
             Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
             Self::TooManySources => (ErrorClass::Unprocessable, "too-many"),
-            Self::UnknownPreset | Self::UnknownSetting(_) | Self::InvalidSetting(_) => (ErrorClass::Invalid, "invalid-identity-manager"),
+            Self::UnknownPreset | Self::UnknownSetting(_) | Self::InvalidSetting(_) => {
+                (ErrorClass::Invalid, "invalid-identity-manager")
+            }
             Self::HasUsers => (ErrorClass::Conflict, "not-empty"),
         }
     }
@@ -135,7 +147,9 @@ fn validate_change(
         (Some(_), Some(_)) => Err(SourceChangeError::AlreadyExists),
         (None, Some(_)) if all.len() >= MAX_SOURCES => Err(SourceChangeError::TooManySources),
         (None, Some(preset)) => from_preset(realm, id, preset),
-        (Some(old), None) if change.if_revision.is_some_and(|read| read != old.revision) => Err(SourceChangeError::RevisionMismatch),
+        (Some(old), None) if change.if_revision.is_some_and(|read| read != old.revision) => {
+            Err(SourceChangeError::RevisionMismatch)
+        }
         (Some(old), None) => Ok(SourceConfig { revision: Revision::UNCOMMITTED, ..old.clone() }),
     };
     let new = match base.and_then(|source| apply_change(source, change)) {
@@ -158,12 +172,17 @@ fn validate_change(
     let document = Some(new.text(identity_source::METADATA))
         .filter(|given| !given.is_empty() && change.values.contains_key(identity_source::METADATA.name));
     let error = error.or_else(|| crate::saml_sp::validate_metadata(document?, read.now().0 / 1000).err());
-    let error = error.or_else(|| validate::validate_source(&new, &all).err()).or(validate::find_missing_group(read, &new, old.as_ref())?);
+    let error = error.or_else(|| validate::validate_source(&new, &all).err()).or(validate::find_missing_group(
+        read,
+        &new,
+        old.as_ref(),
+    )?);
     Ok(error.map_or(Ok(new), |error| Err(error.into())))
 }
 
 fn from_preset(realm: &RealmId, id: &SourceId, preset: &str) -> Result<SourceConfig, SourceChangeError> {
-    let preset = PRESETS.iter().find(|known| known.id.eq_ignore_ascii_case(preset)).ok_or(SourceChangeError::UnknownPreset)?;
+    let preset =
+        PRESETS.iter().find(|known| known.id.eq_ignore_ascii_case(preset)).ok_or(SourceChangeError::UnknownPreset)?;
     let named = preset.display_name().map(|name| (identity_source::NAME, name));
     let values = preset.values.iter().copied().chain(named).chain([(identity_source::GROUP_PARENT, id.as_str())]);
     Ok(SourceConfig {
@@ -179,7 +198,8 @@ fn from_preset(realm: &RealmId, id: &SourceId, preset: &str) -> Result<SourceCon
 fn apply_change(mut source: SourceConfig, change: &SourceChange) -> Result<SourceConfig, SourceChangeError> {
     for (name, value) in &change.values {
         let setting = SETTINGS.iter().find(|setting| setting.name == name && source.has_setting(setting));
-        let setting = setting.ok_or_else(|| SourceChangeError::UnknownSetting(woad_identity::text::to_single_line(name, 64)))?;
+        let setting =
+            setting.ok_or_else(|| SourceChangeError::UnknownSetting(woad_identity::text::to_single_line(name, 64)))?;
         let value = value.as_ref().map(|value| validate::normalise_value(setting, value)).transpose()?;
         let value = value.filter(|value| value.as_str() != setting.default);
         match (value, setting.value_type) {
@@ -192,21 +212,38 @@ fn apply_change(mut source: SourceConfig, change: &SourceChange) -> Result<Sourc
     Ok(source)
 }
 
-fn validate_against_stored(view: &View<'_>, old: &SourceConfig, new: &SourceConfig, change: &SourceChange) -> Result<Option<InvalidSettingError>, AbortError> {
+fn validate_against_stored(
+    view: &View<'_>,
+    old: &SourceConfig,
+    new: &SourceConfig,
+    change: &SourceChange,
+) -> Result<Option<InvalidSettingError>, AbortError> {
     let differs = |setting: &SourceSetting| old.text(setting) != new.text(setting);
     for (secret, destinations) in SECRET_DESTINATIONS {
         let is_kept = !new.secret(secret).is_empty() && !change.values.contains_key(secret.name);
         if let Some(destination) =
             destinations.iter().find(|destination| is_kept && differs(destination) && !new.text(destination).is_empty())
         {
-            return Ok(Some(InvalidSettingError::new(secret, format!("must be entered again because {} changes", destination.name))));
+            return Ok(Some(InvalidSettingError::new(
+                secret,
+                format!("must be entered again because {} changes", destination.name),
+            )));
         }
     }
     if differs(identity_source::FEDERATION) {
-        return Ok(Some(InvalidSettingError::new(identity_source::FEDERATION, "cannot be changed: create another identity source")));
+        return Ok(Some(InvalidSettingError::new(
+            identity_source::FEDERATION,
+            "cannot be changed: create another identity source",
+        )));
     }
-    let would_orphan_users = !old.kind.is_provider() && differs(identity_source::ID_FROM) && !old.list_users(view, None, 1)?.is_empty();
-    Ok(would_orphan_users.then(|| InvalidSettingError::new(identity_source::ID_FROM, "cannot be changed because the source's users are identified by it")))
+    let would_orphan_users =
+        !old.kind.is_provider() && differs(identity_source::ID_FROM) && !old.list_users(view, None, 1)?.is_empty();
+    Ok(would_orphan_users.then(|| {
+        InvalidSettingError::new(
+            identity_source::ID_FROM,
+            "cannot be changed because the source's users are identified by it",
+        )
+    }))
 }
 
 /// Creates or updates an identity source.
@@ -247,7 +284,11 @@ pub fn save(
         created_ms: tx.get::<IdentitySources>(&key)?.map_or(now, |old| old.row.created_ms),
         modified_ms: now,
         checks_passwords: new.kind.checks_passwords(),
-        login_validity_ms: if new.is_on(identity_source::SCIM) { 0 } else { new.duration_ms(identity_source::VOUCHES_FOR) },
+        login_validity_ms: if new.is_on(identity_source::SCIM) {
+            0
+        } else {
+            new.duration_ms(identity_source::VOUCHES_FOR)
+        },
         accepts_scim: new.is_on(identity_source::SCIM) && new.is_on(identity_source::ENABLED),
     };
     // Cannot fail with `AlreadyExists`: the table has no unique index.
@@ -262,7 +303,8 @@ pub fn save(
 fn diff_settings(old: Option<&SourceConfig>, new: &SourceConfig) -> Map<String, Value> {
     let value_of = |source: &SourceConfig, setting: &SourceSetting| {
         Zeroizing::new(
-            if setting.value_type == SettingType::Secret { source.secret(setting) } else { source.text(setting) }.to_owned(),
+            if setting.value_type == SettingType::Secret { source.secret(setting) } else { source.text(setting) }
+                .to_owned(),
         )
     };
     let mut changes = Map::new();

@@ -6,8 +6,8 @@ use serde_json::json;
 use woad_identity::{Caller, realm};
 use woad_settings::identity_source::{self, PRESETS, SETTINGS, SettingType};
 
-use crate::testing::{OIDC_SETTINGS, LDAP_SETTINGS, Fixture, source_id, vo};
-use crate::{SourceWarning, SourceChangeError, warnings, validate, delete, source_view};
+use crate::testing::{Fixture, LDAP_SETTINGS, OIDC_SETTINGS, source_id, vo};
+use crate::{SourceChangeError, SourceWarning, delete, find_source_view, list_warnings, validate};
 
 #[test]
 fn defaults_and_presets_are_normalised() {
@@ -43,7 +43,7 @@ fn each_preset_reports_missing_settings_and_requires_only_those_it_prompts_for()
         if let Some(first) = preset.prompts.first() {
             let missing = fixture.save(preset.id, Some(preset.id), &[]).unwrap_err().to_string();
             assert!(
-                preset.prompts.iter().any(|one| missing == format!("{}: is needed", one.name)),
+                preset.prompts.iter().any(|one| missing == format!("{}: is required", one.name)),
                 "{}: {missing}",
                 first.name
             );
@@ -77,7 +77,7 @@ fn invalid_setting_error_names_the_setting_and_the_expected_value() {
         ("staff", "servers", "https://ldap.example", "such as ldaps://"),
         ("staff", "filter", "(a=b))(|(c=d)", "one filter in brackets"),
         ("staff", "login_attributes", "uid)(x", "the name of an attribute"),
-        ("staff", "bind_dn", "cn=woad", "bind_password: is needed"),
+        ("staff", "bind_dn", "cn=woad", "bind_password: is required"),
         ("staff", "page_size", "0", "from 1 to 5000"),
         ("staff", "profile", "administrator=isAdmin", "one of given_name"),
         ("staff", "attributes", "1st=cn", "is not a letter"),
@@ -85,8 +85,8 @@ fn invalid_setting_error_names_the_setting_and_the_expected_value() {
         ("staff", "certificate", "abc", "certificates in PEM"),
         ("staff", "issuer", "https://x.example", "has no setting issuer"),
         ("staff", "require", "has(", "a name is expected"),
-        ("op", "issuer", "http://op.example", "an https address"),
-        ("op", "issuer", "https://elsewhere.example", "client_secret: give it again, since issuer changes"),
+        ("op", "issuer", "http://op.example", "an https URL"),
+        ("op", "issuer", "https://elsewhere.example", "client_secret: must be entered again because issuer changes"),
         ("op", "algorithms", "RS256 HS256", "public keys"),
         ("op", "algorithms", "none", "public keys"),
         ("op", "secret_ends", "31.12.2027", "such as 2027-12-31"),
@@ -95,7 +95,7 @@ fn invalid_setting_error_names_the_setting_and_the_expected_value() {
         assert!(error.contains(reason), "{name}: {error}");
     }
     let both = fixture.save("op", None, &[("scim", "true"), ("endpoint", "https://groups.example")]).unwrap_err();
-    assert!(both.to_string().contains("not together with scim"));
+    assert!(both.to_string().contains("cannot be combined with scim"));
 }
 
 #[test]
@@ -104,7 +104,11 @@ fn only_one_provider_can_use_the_indigo_callback_without_iss() {
     let without_iss = [OIDC_SETTINGS, &[("callback", "indigo-without-iss")]].concat();
     fixture.save("one", Some("oidc"), &without_iss).unwrap();
     assert!(
-        fixture.save("two", Some("oidc"), &without_iss).unwrap_err().to_string().contains("one answers there without iss")
+        fixture
+            .save("two", Some("oidc"), &without_iss)
+            .unwrap_err()
+            .to_string()
+            .contains("one already uses this callback without iss")
     );
     fixture.save("two", Some("oidc"), &[OIDC_SETTINGS, &[("callback", "indigo")]].concat()).unwrap();
 }
@@ -113,8 +117,9 @@ fn only_one_provider_can_use_the_indigo_callback_without_iss() {
 fn secret_is_never_shown_and_its_expiry_raises_a_warning() {
     let fixture = Fixture::new();
     fixture.save("op", Some("oidc"), &[OIDC_SETTINGS, &[("secret_ends", "2027-03-01")]].concat()).unwrap();
-    let source_view =
-        fixture.memory.with_view(|view| find_source_view(view, &realm::get(view, &vo())?.unwrap(), &source_id("op"), &Caller::system()));
+    let source_view = fixture.memory.with_view(|view| {
+        find_source_view(view, &realm::get(view, &vo())?.unwrap(), &source_id("op"), &Caller::system())
+    });
     let events = fixture.memory.with_view(|view| view.audit_events("vo", 0, 99)).unwrap();
     let all = format!("{:?} {:?}", source_view.unwrap(), fixture.source("op"));
     assert!(
@@ -131,7 +136,7 @@ fn secret_is_never_shown_and_its_expiry_raises_a_warning() {
 fn source_with_users_cannot_change_id_from_or_be_deleted() {
     let fixture = Fixture::new();
     let mira = fixture.upsert(&json!({"entryUUID": "1", "uid": "mira"})).user.unwrap();
-    assert!(fixture.save("staff", None, &[("id_from", "uid")]).unwrap_err().to_string().contains("known by it"));
+    assert!(fixture.save("staff", None, &[("id_from", "uid")]).unwrap_err().to_string().contains("identified by it"));
     let deleted = || fixture.memory.run(|tx| delete(tx, (&vo(), &source_id("staff")), &Caller::system())).unwrap();
     assert_eq!(deleted(), Err(SourceChangeError::HasUsers));
     fixture.run_operation(|tx| crate::move_user(tx, &vo(), mira, None, &Caller::system()));

@@ -9,11 +9,11 @@ use woad_identity::access::{self, Permission};
 use woad_identity::identity_source::{IdentitySources, SyncState};
 use woad_identity::realm::Realms;
 use woad_identity::{Caller, SourceId, discovery};
-use woad_settings::identity_source::{self, SourceKind, SETTINGS, SettingType};
+use woad_settings::identity_source::{self, SETTINGS, SettingType, SourceKind};
 
-use crate::warnings::{SourceWarning, list_warnings};
 use crate::source::SourceConfig;
-use crate::{scim_keys, provider, sync_runs, saml_sp};
+use crate::warnings::{SourceWarning, list_warnings};
+use crate::{provider, saml_sp, scim_keys, sync_runs};
 
 /// A key for the source's SCIM endpoint. Times are in ms; zero means never.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
@@ -63,9 +63,14 @@ pub struct SourceView {
     pub revision: u64,
 }
 
-fn build_view(read: &impl Read, realm: &StoredRecord<Realms>, stored: &StoredRecord<IdentitySources>) -> Result<SourceView, AbortError> {
+fn build_view(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    stored: &StoredRecord<IdentitySources>,
+) -> Result<SourceView, AbortError> {
     let source = SourceConfig::from_stored(stored)?.with_group_names(read)?;
-    let settings = SETTINGS.iter().filter(|setting| source.has_setting(setting) && setting.value_type != SettingType::Secret);
+    let settings =
+        SETTINGS.iter().filter(|setting| source.has_setting(setting) && setting.value_type != SettingType::Secret);
     let keys = scim_keys::list(read, &source)?.into_iter().map(|StoredRecord { key, row, .. }| ScimKeyView {
         id: scim_keys::format_id(&key.2),
         created_ms: row.created_ms,
@@ -102,14 +107,23 @@ pub fn find_source_view(
     caller: &Caller,
 ) -> Result<Option<SourceView>, AbortError> {
     access::authorize(read, &realm.key, caller, Permission::ReadRealm)?;
-    woad_identity::identity_source::get(read, &realm.key, id)?.map(|stored| build_view(read, realm, &stored)).transpose()
+    woad_identity::identity_source::get(read, &realm.key, id)?
+        .map(|stored| build_view(read, realm, &stored))
+        .transpose()
 }
 
 /// Lists the views of a realm's identity sources, by ID.
 ///
 /// # Errors
 /// When the caller lacks permission, or storage fails.
-pub fn list_source_views(read: &impl Read, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<Vec<SourceView>, AbortError> {
+pub fn list_source_views(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    caller: &Caller,
+) -> Result<Vec<SourceView>, AbortError> {
     access::authorize(read, &realm.key, caller, Permission::ReadRealm)?;
-    woad_identity::identity_source::list(read, &realm.key)?.iter().map(|stored| build_view(read, realm, stored)).collect()
+    woad_identity::identity_source::list(read, &realm.key)?
+        .iter()
+        .map(|stored| build_view(read, realm, stored))
+        .collect()
 }

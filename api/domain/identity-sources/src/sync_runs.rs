@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Read, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
 use woad_identity::identity_source::{SyncReport, SyncState, SyncStates};
-use woad_identity::{Caller, ErrorClass, TxResult, SourceId, RealmId, ClassifiedError, domain, text};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, domain, text};
 use woad_settings::identity_source::{self, SourceKind};
 
 use crate::source::SourceConfig;
@@ -40,7 +40,11 @@ impl SyncPlan {
     /// Returns the pending run that an administrator has requested, if any.
     pub(crate) fn requested(source: &SourceConfig, state: &SyncState) -> Option<Self> {
         let dry_run = state.dry_run_asked || !source.is_on(identity_source::ENABLED);
-        (state.asked > state.answered).then(|| Self { dry_run, approved_suspensions: state.agreed, ..Self::scheduled(state) })
+        (state.asked > state.answered).then(|| Self {
+            dry_run,
+            approved_suspensions: state.agreed,
+            ..Self::scheduled(state)
+        })
     }
 
     /// Returns the number of requested runs that are complete once this run has finished.
@@ -51,7 +55,9 @@ impl SyncPlan {
     /// Returns whether the run may suspend `to_suspend` out of `total` users of the source who are not suspended yet.
     #[must_use]
     pub const fn can_suspend(&self, to_suspend: u64, total: u64) -> bool {
-        to_suspend <= UNAPPROVED_SUSPENSION_LIMIT.0 || to_suspend * 100 <= total * UNAPPROVED_SUSPENSION_LIMIT.1 || to_suspend <= self.approved_suspensions
+        to_suspend <= UNAPPROVED_SUSPENSION_LIMIT.0
+            || to_suspend * 100 <= total * UNAPPROVED_SUSPENSION_LIMIT.1
+            || to_suspend <= self.approved_suspensions
     }
 }
 
@@ -78,7 +84,8 @@ pub fn find_due(read: &impl Read, source: &SourceConfig) -> Result<Option<SyncPl
         return Ok(Some(requested));
     }
     let plan = SyncPlan::scheduled(&state);
-    let (full, changes) = (source.duration_ms(identity_source::SYNC_EVERY), source.duration_ms(identity_source::CHANGES_EVERY));
+    let (full, changes) =
+        (source.duration_ms(identity_source::SYNC_EVERY), source.duration_ms(identity_source::CHANGES_EVERY));
     if !source.is_on(identity_source::ENABLED) || full == 0 {
         return Ok(None);
     }
@@ -90,9 +97,13 @@ pub fn find_due(read: &impl Read, source: &SourceConfig) -> Result<Option<SyncPl
     } else if state.full_ms + full <= now {
         Some(plan)
     } else {
-        let is_due =
-            changes != 0 && !source.text(identity_source::CHANGED_ATTRIBUTE).is_empty() && state.succeeded_ms + changes <= now;
-        is_due.then(|| SyncPlan { changed_since: Some((state.succeeded_ms.saturating_sub(CLOCK_SKEW_MS), state.server)), ..plan })
+        let is_due = changes != 0
+            && !source.text(identity_source::CHANGED_ATTRIBUTE).is_empty()
+            && state.succeeded_ms + changes <= now;
+        is_due.then(|| SyncPlan {
+            changed_since: Some((state.succeeded_ms.saturating_sub(CLOCK_SKEW_MS), state.server)),
+            ..plan
+        })
     })
 }
 
@@ -179,7 +190,11 @@ pub fn finish(
         return Ok(TxDecision::NoWrite(()));
     }
     let old = load_state(tx, source)?;
-    let report = SyncReport { ended_ms: tx.now().0, fault: text::to_single_line(&report.fault, NOTE_LIMITS.1), ..report.clone() };
+    let report = SyncReport {
+        ended_ms: tx.now().0,
+        fault: text::to_single_line(&report.fault, NOTE_LIMITS.1),
+        ..report.clone()
+    };
     let mut new = SyncState { answered: plan.request_number.max(old.answered), ..old.clone() };
     let has_failed = |report: &SyncReport| !report.fault.is_empty();
     if !report.dry_run {
@@ -201,7 +216,13 @@ pub fn finish(
             "failed": has_failed(&report),
         });
         let actor = source.as_caller(caller);
-        domain::record_event(tx, &domain::access_from_verified_secret(&source.realm, &actor), "idm.sync", source.id.as_str(), changes)?;
+        domain::record_event(
+            tx,
+            &domain::access_from_verified_secret(&source.realm, &actor),
+            "idm.sync",
+            source.id.as_str(),
+            changes,
+        )?;
     }
     // The notes of the last full run are more useful than those of an incremental run that found nothing.
     if report.full || is_noteworthy || has_failed(&report) {

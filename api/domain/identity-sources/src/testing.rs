@@ -10,7 +10,10 @@ use woad_test_realm::TestRealm;
 pub(crate) use woad_test_realm::vo;
 use zeroize::Zeroizing;
 
-use crate::{SourceChange, Claims, UserMapping, SourceChangeError, SourceAttributes, SourceConfig, UpsertOutcome, UpsertRequest, groups, save, upsert};
+use crate::{
+    Claims, SourceAttributes, SourceChange, SourceChangeError, SourceConfig, UpsertOutcome, UpsertRequest, UserMapping,
+    groups, save, upsert_user,
+};
 
 pub(crate) const LDAP_SETTINGS: &[(&str, &str)] = &[("servers", "ldaps://ldap.example"), ("base", "dc=lab")];
 pub(crate) const OIDC_SETTINGS: &[(&str, &str)] =
@@ -39,7 +42,12 @@ impl Fixture {
         fixture
     }
 
-    pub(crate) fn save(&self, source_name: &str, preset: Option<&str>, values: &[(&str, &str)]) -> Result<(), SourceChangeError> {
+    pub(crate) fn save(
+        &self,
+        source_name: &str,
+        preset: Option<&str>,
+        values: &[(&str, &str)],
+    ) -> Result<(), SourceChangeError> {
         let values = values.iter().map(|(name, value)| ((*name).to_owned(), Some(Zeroizing::new((*value).to_owned()))));
         let change = SourceChange { preset: preset.map(str::to_owned), values: values.collect(), if_revision: None };
         self.memory.run(|tx| save(tx, (&vo(), &source_id(source_name)), &change, &Caller::system())).unwrap()
@@ -62,7 +70,8 @@ impl Fixture {
     pub(crate) fn upsert_at(&self, source_name: &str, attributes: &Value, read_ms: u64) -> UpsertOutcome {
         let (source, caller) = (self.source(source_name), Caller::system());
         let claims = Claims::from_json(attributes.as_object().unwrap());
-        let source_attributes = SourceAttributes { id: None, claims, groups: None, disabled: attributes.get("disabled").is_some() };
+        let source_attributes =
+            SourceAttributes { id: None, claims, groups: None, disabled: attributes.get("disabled").is_some() };
         let user = UserMapping::from_source(&source).unwrap().map_user(&source_attributes).unwrap();
         let seed: [u8; 16] = [self.revision().0.to_be_bytes(); 2].concat().try_into().unwrap();
         let (mut notes, mut resolved) = (user.notes.clone(), Vec::new());
@@ -72,9 +81,12 @@ impl Fixture {
                 Err(reason) => notes.push(reason),
             }
         }
-        let (groups, new_user_id) = (user.groups.as_ref().map(|_| resolved.as_slice()), Some(UserId::from_random(seed)));
+        let (groups, new_user_id) =
+            (user.groups.as_ref().map(|_| resolved.as_slice()), Some(UserId::from_random(seed)));
         let update = UpsertRequest { user: &user, groups, account: None, new_user_id, read_ms, allow_suspend: true };
-        let step = || self.commit_if_written(|tx| upsert_user(tx, &realm::get(tx, &vo())?.unwrap(), &source, &update, &caller));
+        let step = || {
+            self.commit_if_written(|tx| upsert_user(tx, &realm::get(tx, &vo())?.unwrap(), &source, &update, &caller))
+        };
         let mut upserted = step();
         while upserted.has_more {
             upserted.has_more = step().has_more;
@@ -83,7 +95,10 @@ impl Fixture {
         upserted
     }
 
-    fn commit_if_written<T>(&self, mut f: impl FnMut(&mut raft_store_core::Tx<'_>) -> Result<T, raft_store_core::AbortError>) -> T {
+    fn commit_if_written<T>(
+        &self,
+        mut f: impl FnMut(&mut raft_store_core::Tx<'_>) -> Result<T, raft_store_core::AbortError>,
+    ) -> T {
         let outcome = self.memory.run(|tx| {
             let result = f(tx)?;
             Ok(if tx.has_written() { TxDecision::Commit(result) } else { TxDecision::NoWrite(result) })

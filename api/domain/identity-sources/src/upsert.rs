@@ -5,19 +5,19 @@ use woad_identity::domain::user as people;
 use woad_identity::realm::Realms;
 use woad_identity::text::fold;
 use woad_identity::user::{
-    self, CreateUserError, Email, LinkedIdentity, SourceLink, NewUser, Provenance, UserStatus, User, UserPatch, Users,
+    self, CreateUserError, Email, LinkedIdentity, NewUser, Provenance, SourceLink, User, UserPatch, UserStatus, Users,
 };
 use woad_identity::{Caller, UserId};
 use woad_settings::identity_source;
 
+use crate::account_matching::{AccountMatch, NoAccountReason, match_account};
 use crate::groups::{self, ResolvedGroup};
 use crate::mapping::MappedUser;
 use crate::move_user::reassign_user;
-use crate::user_names;
 use crate::presence::set_missing;
 use crate::profile::MappableField;
-use crate::account_matching::{AccountMatch, NoAccountReason, match_account};
 use crate::source::SourceConfig;
+use crate::user_names;
 
 const UPSTREAM: Provenance = Provenance::IdentitySource;
 
@@ -95,11 +95,15 @@ pub fn upsert_user(
         Err(reason) => return skipped(reason),
         Ok(AccountMatch::Linked(user)) => return Ok(UpsertOutcome::new(AccountChange::Same, Some(user.key.1))),
         Ok(AccountMatch::Managed(user)) => (user, AccountChange::Same),
-        Ok(AccountMatch::Movable(_) | AccountMatch::NotFound) if !update.user.active => return skipped(NoAccountReason::Inactive),
-        Ok(AccountMatch::Movable(user)) => match reassign_user(tx, &user, Some((source, &update.user.external_id)), &actor)? {
-            Some(user) => (user, AccountChange::Moved),
-            None => return skipped(NoAccountReason::IdTaken),
-        },
+        Ok(AccountMatch::Movable(_) | AccountMatch::NotFound) if !update.user.active => {
+            return skipped(NoAccountReason::Inactive);
+        }
+        Ok(AccountMatch::Movable(user)) => {
+            match reassign_user(tx, &user, Some((source, &update.user.external_id)), &actor)? {
+                Some(user) => (user, AccountChange::Moved),
+                None => return skipped(NoAccountReason::IdTaken),
+            }
+        }
         Ok(AccountMatch::NotFound) => match create_user(tx, realm, source, update, &actor)? {
             Ok(user) => (user, AccountChange::Created),
             Err(reason) => return skipped(reason),
@@ -143,7 +147,9 @@ fn create_user(
     actor: &Caller,
 ) -> Result<Result<StoredRecord<Users>, NoAccountReason>, AbortError> {
     let Some(id) = update.new_user_id else { return Ok(Err(NoAccountReason::Stranger)) };
-    if update.account.map(|account| people::is_identity_of_erased_user(tx, &realm.key, account)).transpose()? == Some(true) {
+    if update.account.map(|account| people::is_identity_of_erased_user(tx, &realm.key, account)).transpose()?
+        == Some(true)
+    {
         return Ok(Err(NoAccountReason::Erased));
     }
     let email = update.user.verified_email();
@@ -151,27 +157,37 @@ fn create_user(
     if is_taken && source.text(identity_source::EQUAL_ADDRESSES) == "refuse" {
         return Ok(Err(NoAccountReason::AddressTaken));
     }
-    let Some(name) = user_names::find_available(tx, source, &update.user.login, None)? else { return Ok(Err(NoAccountReason::NameTaken)) };
-    let mut managed = SourceLink { vouched_ms: tx.now().0, login: update.user.login.clone(), ..SourceLink::default() };
-    let mut fields = build_patch(tx, realm, source, (id, &User::default()), update.user, &mut managed, &mut Vec::new())?;
-    fields.user_name = Some(name);
-    let created = match user::create(tx, realm, &NewUser { id, fields, provenance: UPSTREAM }, None, actor)?.into_inner() {
-        Ok(created) => created,
-        Err(CreateUserError::Erased) => return Ok(Err(NoAccountReason::Erased)),
-        Err(CreateUserError::NameTaken) => return Ok(Err(NoAccountReason::NameTaken)),
-        Err(CreateUserError::EmailTaken) => return Ok(Err(NoAccountReason::AddressTaken)),
-        Err(_) => return Ok(Err(NoAccountReason::Invalid)),
+    let Some(name) = user_names::find_available(tx, source, &update.user.login, None)? else {
+        return Ok(Err(NoAccountReason::NameTaken));
     };
+    let mut managed = SourceLink { vouched_ms: tx.now().0, login: update.user.login.clone(), ..SourceLink::default() };
+    let mut fields =
+        build_patch(tx, realm, source, (id, &User::default()), update.user, &mut managed, &mut Vec::new())?;
+    fields.user_name = Some(name);
+    let created =
+        match user::create(tx, realm, &NewUser { id, fields, provenance: UPSTREAM }, None, actor)?.into_inner() {
+            Ok(created) => created,
+            Err(CreateUserError::Erased) => return Ok(Err(NoAccountReason::Erased)),
+            Err(CreateUserError::NameTaken) => return Ok(Err(NoAccountReason::NameTaken)),
+            Err(CreateUserError::EmailTaken) => return Ok(Err(NoAccountReason::AddressTaken)),
+            Err(_) => return Ok(Err(NoAccountReason::Invalid)),
+        };
     (managed.manager, managed.external_id) = (source.id.to_string(), update.user.external_id.clone());
     // No user has this external ID; otherwise account matching would have found them.
-    let created =
-        people::set_source_link(tx, &created, Some(managed))?.map_err(|_| AbortError::corrupt("external id at an identity source"))?;
+    let created = people::set_source_link(tx, &created, Some(managed))?
+        .map_err(|_| AbortError::corrupt("external id at an identity source"))?;
     groups::join_defaults(tx, source, id, actor)?;
     Ok(Ok(created))
 }
 
 /// Returns whether another user has this email address and it cannot be shared.
-fn is_email_taken(tx: &Tx<'_>, realm: &StoredRecord<Realms>, source: &SourceConfig, email: &str, own: UserId) -> Result<bool, AbortError> {
+fn is_email_taken(
+    tx: &Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    source: &SourceConfig,
+    email: &str,
+    own: UserId,
+) -> Result<bool, AbortError> {
     let can_share = source.text(identity_source::EQUAL_ADDRESSES) == "share" && !realm.row.email_unique;
     let mut holders = if can_share { Vec::new() } else { people::find_by_email(tx, &realm.key, email)? };
     holders.extend(people::find_by_name(tx, &realm.key, email)?);
@@ -192,8 +208,9 @@ fn build_patch(
 ) -> Result<UserPatch, AbortError> {
     let mut patch = UserPatch { assurance: user.assurance.clone(), ..UserPatch::default() };
     if let Some(upstream) = &user.attributes {
-        let is_local =
-            |item: &&user::Attribute| item.provenance != UPSTREAM.to_stored() && upstream.iter().all(|other| other.name != item.name);
+        let is_local = |item: &&user::Attribute| {
+            item.provenance != UPSTREAM.to_stored() && upstream.iter().all(|other| other.name != item.name)
+        };
         let all: Vec<_> = row.attributes.iter().filter(is_local).chain(upstream).cloned().collect();
         let is_same =
             |new: &user::Attribute| row.attributes.iter().any(|old| (&old.name, &old.value) == (&new.name, &new.value));
@@ -221,7 +238,8 @@ fn build_patch(
     }
     if let Some(emails) = &mut patch.emails {
         let upstream = emails.first().map(|email| fold::email(&email.value));
-        let is_local = |item: &&Email| item.provenance != UPSTREAM.to_stored() && Some(fold::email(&item.value)) != upstream;
+        let is_local =
+            |item: &&Email| item.provenance != UPSTREAM.to_stored() && Some(fold::email(&item.value)) != upstream;
         let local = row.emails.iter().filter(is_local);
         emails.extend(local.map(|email| Email { primary: email.primary && upstream.is_none(), ..email.clone() }));
     }
@@ -253,7 +271,9 @@ fn sync_user(
             }
         }
         // The external ID can differ only if the user was matched by something else.
-        if people::find_by_identity(tx, &realm.key, SourceLink::external_id_key(&source.id, &mapped.external_id))?.is_none() {
+        if people::find_by_identity(tx, &realm.key, SourceLink::external_id_key(&source.id, &mapped.external_id))?
+            .is_none()
+        {
             managed.external_id.clone_from(&mapped.external_id);
         }
         if managed.suspended {
@@ -266,8 +286,16 @@ fn sync_user(
     }
     let memberships = match update.groups {
         Some(resolved) => {
-            let retained = groups::list_retained(tx, source, mapped.groups.as_deref().unwrap_or_default(), &managed.groups)?;
-            groups::sync_memberships(tx, (&realm.key, id), &[resolved, &retained].concat(), &mut managed.groups, notes, actor)?
+            let retained =
+                groups::list_retained(tx, source, mapped.groups.as_deref().unwrap_or_default(), &managed.groups)?;
+            groups::sync_memberships(
+                tx,
+                (&realm.key, id),
+                &[resolved, &retained].concat(),
+                &mut managed.groups,
+                notes,
+                actor,
+            )?
         }
         None => groups::MembershipSyncResult::default(),
     };
@@ -315,13 +343,21 @@ pub fn suspend_user(
 ///
 /// # Errors
 /// When storage fails.
-pub fn record_sign_in(tx: &mut Tx<'_>, source: &SourceConfig, user: StoredRecord<Users>) -> Result<StoredRecord<Users>, AbortError> {
+pub fn record_sign_in(
+    tx: &mut Tx<'_>,
+    source: &SourceConfig,
+    user: StoredRecord<Users>,
+) -> Result<StoredRecord<Users>, AbortError> {
     let now = tx.now().0;
     // Skip the write until a hundredth of the validity period has passed.
-    let validity_setting = if source.kind.is_provider() { identity_source::VOUCHES_FOR } else { identity_source::KEEP_FOR };
-    let is_due =
-        |managed: &&SourceLink| source.duration_ms(validity_setting) != 0 && managed.vouched_ms + source.duration_ms(validity_setting) / 100 <= now;
-    let Some(managed) = user.row.managed.as_deref().filter(|_| user.row.is_from_source(&source.id)).filter(is_due) else {
+    let validity_setting =
+        if source.kind.is_provider() { identity_source::VOUCHES_FOR } else { identity_source::KEEP_FOR };
+    let is_due = |managed: &&SourceLink| {
+        source.duration_ms(validity_setting) != 0
+            && managed.vouched_ms + source.duration_ms(validity_setting) / 100 <= now
+    };
+    let Some(managed) = user.row.managed.as_deref().filter(|_| user.row.is_from_source(&source.id)).filter(is_due)
+    else {
         return Ok(user);
     };
     let managed = SourceLink { vouched_ms: now, ..managed.clone() };

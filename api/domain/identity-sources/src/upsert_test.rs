@@ -5,13 +5,13 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use woad_identity::client::{NewClient, registration};
 use woad_identity::group::{self, MembershipError, NewGroup};
-use woad_identity::role::{self, RoleHolder, Role};
-use woad_identity::user::{self, Attribute, Authority, Provenance, UserStatus, UserPatch};
+use woad_identity::role::{self, Role, RoleHolder};
+use woad_identity::user::{self, Attribute, Authority, Provenance, UserPatch, UserStatus};
 use woad_identity::{Caller, GroupId, UserId, realm, session};
 use woad_test_realm::{ANNA, NOW_MS};
 
-use crate::testing::{LDAP_SETTINGS, Fixture, source_id, vo};
-use crate::{NoAccountReason, AccountChange, move_user};
+use crate::testing::{Fixture, LDAP_SETTINGS, source_id, vo};
+use crate::{AccountChange, NoAccountReason, move_user};
 
 const LOCAL: Provenance = Provenance::Administrator;
 
@@ -63,22 +63,29 @@ fn local_additions_survive_and_upstream_values_are_read_only() {
     join(&fixture, user, create_local_group(&fixture, 3, "below", Some("staff/atlas")));
     let mut attributes = fixture.row(user).attributes;
     attributes.push(Attribute { name: "nick".into(), value: "m".into(), ..Attribute::default() });
-    update_user(&fixture, user, &UserPatch { attributes: Some(attributes), title: Some("Dr".into()), ..UserPatch::default() })
-        .unwrap();
+    update_user(
+        &fixture,
+        user,
+        &UserPatch { attributes: Some(attributes), title: Some("Dr".into()), ..UserPatch::default() },
+    )
+    .unwrap();
 
     let owned = |patch| update_user(&fixture, user, &patch).unwrap_err();
     assert!(
-        owned(UserPatch { user_name: Some("m".into()), ..UserPatch::default() }).starts_with("userName comes from")
+        owned(UserPatch { user_name: Some("m".into()), ..UserPatch::default() }).starts_with("userName is managed by")
     );
-    assert!(owned(UserPatch { emails: Some(vec![]), ..UserPatch::default() }).starts_with("emails comes from"));
+    assert!(owned(UserPatch { emails: Some(vec![]), ..UserPatch::default() }).starts_with("emails is managed by"));
     assert!(
-        owned(UserPatch { attributes: Some(vec![]), ..UserPatch::default() }).starts_with("an attribute comes from")
+        owned(UserPatch { attributes: Some(vec![]), ..UserPatch::default() }).starts_with("an attribute is managed by")
     );
     let atlas = fixture.read_as_system(|seen| seen.group_by_full_name("staff/atlas")).unwrap().key.1;
     let left = fixture.memory.run(|tx| group::remove_member(tx, &vo(), user, atlas, &Caller::system())).unwrap();
     assert_eq!(left, Err(MembershipError::ManagedBySource));
 
-    assert_eq!(fixture.upsert(&mira_attributes(&json!({"groups": [], "ou": [], "mail": null}))).outcome, AccountChange::Changed);
+    assert_eq!(
+        fixture.upsert(&mira_attributes(&json!({"groups": [], "ou": [], "mail": null}))).outcome,
+        AccountChange::Changed
+    );
     assert_eq!(fixture.groups(user), ["shifts", "staff", "staff/helpers"]);
     let row = fixture.row(user);
     assert_eq!((row.attributes.len(), row.attributes[0].name.as_str(), row.title.as_str()), (1, "nick", "Dr"));
@@ -94,7 +101,11 @@ fn local_group_is_joined_only_if_an_administrator_has_mapped_it() {
     let upserted = fixture.upsert(&mira_attributes(&json!({"groups": ["Admins", "tmp-1", "it"]})));
     let user = upserted.user.unwrap();
     assert_eq!(fixture.groups(user), ["it", "readers"]);
-    assert!(upserted.notes[0].contains("Admins exists and is not this manager's"), "{:?}", upserted.notes);
+    assert!(
+        upserted.notes[0].contains("Admins exists and does not belong to this identity source"),
+        "{:?}",
+        upserted.notes
+    );
     fixture.set(&[("group_map", "cn=it,dc=lab=admins"), ("default_groups", "admins")]);
     fixture.upsert(&mira_attributes(&json!({"groups": ["cn=it,dc=lab"]})));
     assert_eq!(fixture.groups(user), ["admins", "readers"]);
@@ -108,10 +119,11 @@ fn source_and_administrator_lift_only_their_own_suspension() {
     let fixture = Fixture::new();
     let user = fixture.upsert(&mira_attributes(&json!({}))).user.unwrap();
     let is_active = || fixture.row(user).status().unwrap() == UserStatus::Active;
-    let (gone, back) = (|| fixture.upsert(&mira_attributes(&json!({"disabled": 1}))), || fixture.upsert(&mira_attributes(&json!({}))));
+    let (gone, back) =
+        (|| fixture.upsert(&mira_attributes(&json!({"disabled": 1}))), || fixture.upsert(&mira_attributes(&json!({}))));
     assert_eq!((gone().outcome, is_active()), (AccountChange::Suspended, false));
     let restored = fixture.memory.run(|tx| user::set_status(tx, &vo(), user, true, &Caller::system())).unwrap();
-    assert!(restored.unwrap_err().to_string().contains("comes from the person's identity manager"));
+    assert!(restored.unwrap_err().to_string().contains("is managed by the user's identity source"));
     assert_eq!((back().outcome, is_active()), (AccountChange::Changed, true));
     for here_first in [true, false] {
         if here_first {
@@ -131,8 +143,9 @@ fn source_and_administrator_lift_only_their_own_suspension() {
 fn user_with_a_new_name_and_email_keeps_their_account() {
     let fixture = Fixture::new();
     let user = fixture.upsert(&mira_attributes(&json!({"groups": ["atlas"]}))).user;
-    let upserted =
-        fixture.upsert(&mira_attributes(&json!({"uid": "mira lang", "sn": "Lang", "mail": "ml@lab.org", "groups": ["atlas"]})));
+    let upserted = fixture.upsert(&mira_attributes(
+        &json!({"uid": "mira lang", "sn": "Lang", "mail": "ml@lab.org", "groups": ["atlas"]}),
+    ));
     assert_eq!((upserted.outcome, upserted.user), (AccountChange::Changed, user));
     let row = fixture.row(user.unwrap());
     assert_eq!(
@@ -161,8 +174,9 @@ fn name_and_email_conflicts_follow_the_settings() {
 fn invalid_values_are_skipped_and_reported() {
     let fixture = Fixture::new();
     let many: Vec<String> = (0..320).map(|number| format!("g{number}")).collect();
-    let attributes =
-        mira_attributes(&json!({"uid": "аdmin", "mail": "no address", "sn": "a\u{0}b", "ou": "x".repeat(300), "groups": many}));
+    let attributes = mira_attributes(
+        &json!({"uid": "аdmin", "mail": "no address", "sn": "a\u{0}b", "ou": "x".repeat(300), "groups": many}),
+    );
     let upserted = fixture.upsert(&attributes);
     let user = upserted.user.unwrap();
     assert!(fixture.row(user).user_name.starts_with("staff-"));
@@ -202,7 +216,11 @@ fn users_move_by_exact_name_and_keep_their_id() {
     assert_eq!(fixture.upsert(&of("root")).user, Some(root));
 
     fixture
-        .save("cloud", Some("openldap"), &[LDAP_SETTINGS, &[("move_from", "staff"), ("groups_from", "groups")]].concat())
+        .save(
+            "cloud",
+            Some("openldap"),
+            &[LDAP_SETTINGS, &[("move_from", "staff"), ("groups_from", "groups")]].concat(),
+        )
         .unwrap();
     assert_eq!(fixture.upsert_at("cloud", &of("anna"), NOW_MS).user, Some(ANNA));
     assert_eq!(fixture.groups(ANNA), ["cloud", "cloud/atlas"]);
@@ -237,7 +255,8 @@ fn an_unresolved_mapping_neither_removes_its_group_nor_keeps_others() {
     create_local_group(&fixture, 1, "cms", None);
     create_local_group(&fixture, 2, "admins", None);
     fixture.set(&[("group_map", "it=cms\nroot=admins")]);
-    let sign_in = |groups: &[&str]| fixture.groups(fixture.upsert(&mira_attributes(&json!({ "groups": groups }))).user.unwrap());
+    let sign_in =
+        |groups: &[&str]| fixture.groups(fixture.upsert(&mira_attributes(&json!({ "groups": groups }))).user.unwrap());
     sign_in(&["it", "root", "ops"]);
     // As after a rename under release 0.3.
     fixture.commit(|tx| {
@@ -262,18 +281,25 @@ fn the_owner_of_an_administrative_client_does_not_move_by_name() {
     fixture.insert_client("vo", &new);
     fixture.run_operation(|tx| registration::add_owner(tx, &vo(), &new.id, ANNA, &Caller::system()));
     fixture.set(&[("move_from", "local")]);
-    assert_eq!(fixture.upsert(&json!({"entryUUID": "e1", "uid": "anna"})).outcome, AccountChange::LeftOut(NoAccountReason::HasRole));
+    assert_eq!(
+        fixture.upsert(&json!({"entryUUID": "e1", "uid": "anna"})).outcome,
+        AccountChange::LeftOut(NoAccountReason::HasRole)
+    );
 }
 
 #[test]
 fn the_name_of_a_parent_group_that_the_source_has_not_created_yet_is_reserved() {
     let fixture = Fixture::new();
     fixture.insert_anna();
-    fixture
-        .run_operation(|tx| role::grant(tx, &vo(), Role::UserAdministrator, RoleHolder::User(ANNA), None, &Caller::system()));
+    fixture.run_operation(|tx| {
+        role::grant(tx, &vo(), Role::UserAdministrator, RoleHolder::User(ANNA), None, &Caller::system())
+    });
     let hash = fixture.sign_in_user("anna").hash();
-    let anna =
-        Caller::session(&fixture.memory.with_view(|view| session::validate(view, &vo(), &hash)).unwrap().unwrap(), None, "r");
+    let anna = Caller::session(
+        &fixture.memory.with_view(|view| session::validate(view, &vo(), &hash)).unwrap().unwrap(),
+        None,
+        "r",
+    );
     let new = NewGroup { id: GroupId([9; 16]), name: "staff".into(), ..NewGroup::default() };
     let error = fixture.memory.run(|tx| group::create(tx, &vo(), &new, &anna)).unwrap().unwrap_err();
     assert!(error.to_string().contains("only an administrator"), "{error}");

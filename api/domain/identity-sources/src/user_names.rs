@@ -36,7 +36,8 @@ pub(crate) fn find_available(
     own_id: Option<UserId>,
 ) -> Result<Option<String>, AbortError> {
     let base_name = sanitise(login, &source.id);
-    let suffixed_name = (source.text(identity_source::EQUAL_NAMES) == "suffix").then(|| add_suffix(&base_name, &source.id));
+    let suffixed_name =
+        (source.text(identity_source::EQUAL_NAMES) == "suffix").then(|| add_suffix(&base_name, &source.id));
     for name in [base_name].into_iter().chain(suffixed_name) {
         let mut holders =
             if name.contains('@') { domain::user::find_by_email(read, &source.realm, &name)? } else { Vec::new() };

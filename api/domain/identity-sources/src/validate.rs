@@ -5,11 +5,11 @@ use time::Date;
 use time::macros::format_description;
 use url::Url;
 use woad_identity::client::{AssertionAlg, AuthMethod};
-use woad_identity::openid_federation::{TRUST_ANCHORS_FORMAT, TrustAnchor};
 use woad_identity::group::GroupName;
+use woad_identity::openid_federation::{TRUST_ANCHORS_FORMAT, TrustAnchor};
 use woad_identity::references::parse_group_mapping;
 use woad_identity::{SourceId, domain, text};
-use woad_settings::identity_source::{self, SourceKind, SourceSetting, SettingType};
+use woad_settings::identity_source::{self, SettingType, SourceKind, SourceSetting};
 use x509_parser::pem::Pem;
 use zeroize::Zeroizing;
 
@@ -64,14 +64,20 @@ pub(crate) fn normalise_value(setting: &SourceSetting, input: &str) -> Result<Ze
     let joined = lines.join("\n");
     let lower = joined.to_ascii_lowercase();
     let normalised = match setting.value_type {
-        SettingType::Switch | SettingType::Number(..) | SettingType::Duration | SettingType::Choice(_) if joined.is_empty() => {
+        SettingType::Switch | SettingType::Number(..) | SettingType::Duration | SettingType::Choice(_)
+            if joined.is_empty() =>
+        {
             setting.default.to_owned()
         }
         _ if joined.is_empty() => joined,
         SettingType::Lines | SettingType::Secret | SettingType::Xml => joined,
         SettingType::Words => joined.replace(',', " ").split_whitespace().collect::<Vec<_>>().join(" "),
         SettingType::Pem if latest_certificate_expiry(&joined).is_some() => joined,
-        SettingType::Pem => return Err(invalid_setting("must be certificates in PEM format, starting at -----BEGIN CERTIFICATE-----, without a key")),
+        SettingType::Pem => {
+            return Err(invalid_setting(
+                "must be certificates in PEM format, starting at -----BEGIN CERTIFICATE-----, without a key",
+            ));
+        }
         _ if lines.len() > 1 => return Err(invalid_setting("must be a single line")),
         SettingType::Text => joined,
         SettingType::Url if is_https(&joined) => joined,
@@ -85,8 +91,13 @@ pub(crate) fn normalise_value(setting: &SourceSetting, input: &str) -> Result<Ze
         },
         SettingType::Duration => {
             let duration = if lower.bytes().all(|byte| byte.is_ascii_digit()) { format!("{lower}s") } else { lower };
-            let is_valid = humantime::parse_duration(&duration).is_ok_and(|duration| duration.as_secs() <= MAX_DURATION_SECONDS);
-            if is_valid { duration } else { return Err(invalid_setting("must be a duration such as 0, 90s, 5m, 1h or 30d, and at most ten years")) }
+            let is_valid =
+                humantime::parse_duration(&duration).is_ok_and(|duration| duration.as_secs() <= MAX_DURATION_SECONDS);
+            if is_valid {
+                duration
+            } else {
+                return Err(invalid_setting("must be a duration such as 0, 90s, 5m, 1h or 30d, and at most ten years"));
+            }
         }
         SettingType::Date if parse_end_of_day(&joined).is_some() => joined,
         SettingType::Date => return Err(invalid_setting("must be a date such as 2027-12-31")),
@@ -144,14 +155,23 @@ pub(crate) fn validate_source(source: &SourceConfig, all: &[SourceConfig]) -> Re
         ));
     }
     if source.text(identity_source::DEFAULT_GROUPS).lines().count() > MAX_DEFAULT_GROUPS {
-        return Err(InvalidSettingError::new(identity_source::DEFAULT_GROUPS, format!("must list at most {MAX_DEFAULT_GROUPS} groups")));
+        return Err(InvalidSettingError::new(
+            identity_source::DEFAULT_GROUPS,
+            format!("must list at most {MAX_DEFAULT_GROUPS} groups"),
+        ));
     }
     let from = source.text(identity_source::MOVE_FROM);
     if !["", LOCAL].contains(&from) && (from == source.id.as_str() || SourceId::parse(from).is_err()) {
-        return Err(InvalidSettingError::new(identity_source::MOVE_FROM, "must be the id of another identity source, or local"));
+        return Err(InvalidSettingError::new(
+            identity_source::MOVE_FROM,
+            "must be the id of another identity source, or local",
+        ));
     }
     if others().any(|other| other.id.as_str() == from && other.text(identity_source::MOVE_FROM) == source.id.as_str()) {
-        return Err(InvalidSettingError::new(identity_source::MOVE_FROM, format!("{from} already moves users from this identity source")));
+        return Err(InvalidSettingError::new(
+            identity_source::MOVE_FROM,
+            format!("{from} already moves users from this identity source"),
+        ));
     }
     UserMapping::from_source(source).map(drop)
 }
@@ -162,13 +182,26 @@ fn require_settings(source: &SourceConfig, settings: &[&SourceSetting]) -> Resul
 }
 
 fn validate_ldap(source: &SourceConfig) -> Result<(), InvalidSettingError> {
-    require_settings(source, &[identity_source::SERVERS, identity_source::BASE, identity_source::FILTER, identity_source::LOGIN_ATTRIBUTES, identity_source::GROUP_MEMBER, identity_source::GROUP_NAME])?;
+    require_settings(
+        source,
+        &[
+            identity_source::SERVERS,
+            identity_source::BASE,
+            identity_source::FILTER,
+            identity_source::LOGIN_ATTRIBUTES,
+            identity_source::GROUP_MEMBER,
+            identity_source::GROUP_NAME,
+        ],
+    )?;
     let is_server = |url: Url| {
         let is_bare = url.username().is_empty() && url.path().len() <= 1 && url.query().is_none();
         matches!(url.scheme(), "ldap" | "ldaps") && url.has_host() && is_bare
     };
     if !source.items(identity_source::SERVERS).all(|server| Url::parse(server).is_ok_and(is_server)) {
-        return Err(InvalidSettingError::new(identity_source::SERVERS, "must be URLs such as ldaps://dc1.example.org, without a path"));
+        return Err(InvalidSettingError::new(
+            identity_source::SERVERS,
+            "must be URLs such as ldaps://dc1.example.org, without a path",
+        ));
     }
     // Servers treat a bind with a DN and no password as anonymous and accept it (RFC 4513 §5.1.2).
     if !source.text(identity_source::BIND_DN).is_empty() {
@@ -176,14 +209,26 @@ fn validate_ldap(source: &SourceConfig) -> Result<(), InvalidSettingError> {
     }
     for setting in [identity_source::FILTER, identity_source::GROUP_FILTER] {
         if !source.text(setting).is_empty() && !is_single_filter(source.text(setting)) {
-            return Err(InvalidSettingError::new(setting, "must be one filter in brackets, such as (objectClass=person)"));
+            return Err(InvalidSettingError::new(
+                setting,
+                "must be one filter in brackets, such as (objectClass=person)",
+            ));
         }
     }
     let is_attribute = |name: &str| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-.".contains(&byte));
-    for setting in [identity_source::LOGIN_ATTRIBUTES, identity_source::ID_FROM, identity_source::GROUP_MEMBER, identity_source::GROUP_NAME, identity_source::CHANGED_ATTRIBUTE] {
+    for setting in [
+        identity_source::LOGIN_ATTRIBUTES,
+        identity_source::ID_FROM,
+        identity_source::GROUP_MEMBER,
+        identity_source::GROUP_NAME,
+        identity_source::CHANGED_ATTRIBUTE,
+    ] {
         let has_multiple = setting.value_type == SettingType::Text && source.items(setting).count() > 1;
         if has_multiple || !source.items(setting).all(is_attribute) {
-            return Err(InvalidSettingError::new(setting, "must be the name of an attribute: letters, digits and hyphens"));
+            return Err(InvalidSettingError::new(
+                setting,
+                "must be the name of an attribute: letters, digits and hyphens",
+            ));
         }
     }
     Ok(())
@@ -204,11 +249,17 @@ fn validate_federation(source: &SourceConfig) -> Result<(), InvalidSettingError>
     if TrustAnchor::parse_all(source.text(identity_source::TRUST_ANCHORS)).is_none() {
         Err(InvalidSettingError::new(identity_source::TRUST_ANCHORS, TRUST_ANCHORS_FORMAT))
     } else if entity_configuration::parse_client_key(source).is_none() {
-        Err(InvalidSettingError::new(identity_source::PRIVATE_KEY, "must be a P-256 private key in PEM format (PKCS 8)"))
+        Err(InvalidSettingError::new(
+            identity_source::PRIVATE_KEY,
+            "must be a P-256 private key in PEM format (PKCS 8)",
+        ))
     } else if source.text(identity_source::AUTHORIZATION_URL).is_empty() {
         Ok(())
     } else {
-        Err(InvalidSettingError::new(identity_source::AUTHORIZATION_URL, "must be empty: the endpoints come from the provider's trust chain"))
+        Err(InvalidSettingError::new(
+            identity_source::AUTHORIZATION_URL,
+            "must be empty: the endpoints come from the provider's trust chain",
+        ))
     }
 }
 
@@ -216,13 +267,21 @@ fn validate_provider(source: &SourceConfig, others: &[&SourceConfig]) -> Result<
     require_settings(source, &[identity_source::ISSUER, identity_source::CLIENT_ID])?;
     match source.text(identity_source::CLIENT_AUTH) {
         "basic" | "post" => require_settings(source, &[identity_source::CLIENT_SECRET])?,
-        _ if source.kind == SourceKind::OAuth2 => return Err(InvalidSettingError::new(identity_source::CLIENT_AUTH, "must be basic or post")),
-        "apple" => require_settings(source, &[identity_source::TEAM_ID, identity_source::KEY_ID, identity_source::PRIVATE_KEY])?,
+        _ if source.kind == SourceKind::OAuth2 => {
+            return Err(InvalidSettingError::new(identity_source::CLIENT_AUTH, "must be basic or post"));
+        }
+        "apple" => require_settings(
+            source,
+            &[identity_source::TEAM_ID, identity_source::KEY_ID, identity_source::PRIVATE_KEY],
+        )?,
         "federation" => validate_federation(source)?,
         _ => require_settings(source, &[identity_source::PRIVATE_KEY])?,
     }
     if source.kind == SourceKind::OAuth2 {
-        require_settings(source, &[identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL, identity_source::USERINFO_URL])?;
+        require_settings(
+            source,
+            &[identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL, identity_source::USERINFO_URL],
+        )?;
     } else {
         if !source.text(identity_source::AUTHORIZATION_URL).is_empty() {
             require_settings(source, &[identity_source::TOKEN_URL, identity_source::KEYS_URL])?;
@@ -244,15 +303,24 @@ fn validate_provider(source: &SourceConfig, others: &[&SourceConfig]) -> Result<
     if source.text(identity_source::ISSUER).contains(TENANT_PLACEHOLDER) {
         require_settings(source, &[identity_source::TENANTS])?;
         if !source.items(identity_source::TENANTS).all(is_tenant) {
-            return Err(InvalidSettingError::new(identity_source::TENANTS, "must be tenant ids (GUIDs), not tenant names"));
+            return Err(InvalidSettingError::new(
+                identity_source::TENANTS,
+                "must be tenant ids (GUIDs), not tenant names",
+            ));
         }
     } else if !source.text(identity_source::TENANTS).is_empty() {
-        return Err(InvalidSettingError::new(identity_source::TENANTS, format!("requires an issuer that contains {TENANT_PLACEHOLDER}")));
+        return Err(InvalidSettingError::new(
+            identity_source::TENANTS,
+            format!("requires an issuer that contains {TENANT_PLACEHOLDER}"),
+        ));
     }
     // Two providers that share a callback URL and omit `iss` could impersonate each other (RFC 9207).
     let omits_iss = |candidate: &SourceConfig| candidate.text(identity_source::CALLBACK) == "indigo-without-iss";
     if let Some(other) = others.iter().find(|other| omits_iss(other) && omits_iss(source)) {
-        let reason = format!("{} already uses this callback without iss: register this source's own redirect URI instead", other.id);
+        let reason = format!(
+            "{} already uses this callback without iss: register this source's own redirect URI instead",
+            other.id
+        );
         return Err(InvalidSettingError::new(identity_source::CALLBACK, reason));
     }
     Ok(())
@@ -267,7 +335,11 @@ pub(crate) fn find_missing_group(
     for setting in [identity_source::DEFAULT_GROUPS, identity_source::GROUP_MAP] {
         let is_new = |line: &&str| old.is_none_or(|old| !old.text(setting).lines().any(|known| known == *line));
         for line in source.text(setting).lines().filter(is_new) {
-            let name = if setting == identity_source::GROUP_MAP { parse_group_mapping(line).map_or(line, |mapping| mapping.1) } else { line };
+            let name = if setting == identity_source::GROUP_MAP {
+                parse_group_mapping(line).map_or(line, |mapping| mapping.1)
+            } else {
+                line
+            };
             if domain::references::resolve_group(read, &source.realm, name)?.is_none() {
                 return Ok(Some(InvalidSettingError::new(setting, format!("there is no group {name}"))));
             }

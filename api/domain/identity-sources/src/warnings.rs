@@ -6,9 +6,9 @@ use serde::Serialize;
 use woad_identity::identity_source::MetadataFeed;
 use woad_settings::identity_source::{self, SourceKind};
 
-use crate::validate::{latest_certificate_expiry, parse_end_of_day};
 use crate::saml_sp::idps;
 use crate::source::SourceConfig;
+use crate::validate::{latest_certificate_expiry, parse_end_of_day};
 use crate::{scim_keys, sync_runs};
 
 /// How long before an expiry the warning appears.
@@ -67,9 +67,14 @@ pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<Sour
     let has_failed = |feed: &MetadataFeed| !feed.fault.is_empty() || (1..=read.now().0).contains(&feed.valid_until_ms);
     let last_key = keys.iter().map(|key| if key.row.ends_ms == 0 { u64::MAX } else { key.row.ends_ms }).max();
     let warnings = [
-        parse_end_of_day(source.text(identity_source::SECRET_ENDS)).filter(expires_soon).map(|ends_ms| SourceWarning::SecretEnds { ends_ms }),
+        parse_end_of_day(source.text(identity_source::SECRET_ENDS))
+            .filter(expires_soon)
+            .map(|ends_ms| SourceWarning::SecretEnds { ends_ms }),
         certificates.filter(expires_soon).min().map(|ends_ms| SourceWarning::CertificateEnds { ends_ms }),
-        last_key.filter(expires_soon).filter(|_| source.is_on(identity_source::SCIM)).map(|ends_ms| SourceWarning::KeyEnds { ends_ms }),
+        last_key
+            .filter(expires_soon)
+            .filter(|_| source.is_on(identity_source::SCIM))
+            .map(|ends_ms| SourceWarning::KeyEnds { ends_ms }),
         (source.is_on(identity_source::SCIM) && keys.is_empty()).then_some(SourceWarning::NoKey),
         (state.waiting != 0).then_some(SourceWarning::Waiting { people: state.waiting }),
         (source.kind == SourceKind::Ldap && state.last.is_some_and(|last| !last.fault.is_empty() && !last.dry_run))

@@ -7,22 +7,23 @@
 use raft_store_core::{AbortError, Read, Revision, Timestamp, Tx};
 use serde_json::Value;
 
-use crate::access::{WriteAccess, Caller};
-use crate::ids::{SourceId, RealmId};
+use crate::access::{Caller, WriteAccess};
+use crate::ids::{RealmId, SourceId};
 
 /// User lookups.
 pub mod user {
     use raft_store_core::{AbortError, Read, StoredRecord};
 
-    pub use crate::authentication::signin::last_login::last_login;
     use crate::access_blocker::{self, AccessMethod};
+    pub use crate::authentication::signin::last_login::last_login;
     use crate::user::{CertificateIdentity, LinkedIdentity, Users};
     pub use crate::users::user::administrators::list_active as active_administrators;
-    pub use crate::users::user::similar_names::find_by_similar_name;
     pub use crate::users::user::lookup::{
-        find_by_certificate, find_by_email, find_by_identity, find_by_name, find_by_subject, get, has_expired, is_active, list,
+        find_by_certificate, find_by_email, find_by_identity, find_by_name, find_by_subject, get, has_expired,
+        is_active, list,
     };
     pub use crate::users::user::managed::{delete_password, list_by_source, set_source_link};
+    pub use crate::users::user::similar_names::find_by_similar_name;
     pub use crate::users::user::verify_email::mark_email_verified;
     use crate::{RealmId, UserId};
 
@@ -47,7 +48,11 @@ pub mod user {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn is_identity_of_erased_user(read: &impl Read, realm: &RealmId, account: &LinkedIdentity) -> Result<bool, AbortError> {
+    pub fn is_identity_of_erased_user(
+        read: &impl Read,
+        realm: &RealmId,
+        account: &LinkedIdentity,
+    ) -> Result<bool, AbortError> {
         crate::erasure::is_identity_of_erased(read, realm, &account.identity_key())
     }
 
@@ -55,7 +60,11 @@ pub mod user {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn is_certificate_of_erased_user(read: &impl Read, realm: &RealmId, certificate: &CertificateIdentity) -> Result<bool, AbortError> {
+    pub fn is_certificate_of_erased_user(
+        read: &impl Read,
+        realm: &RealmId,
+        certificate: &CertificateIdentity,
+    ) -> Result<bool, AbortError> {
         crate::erasure::is_identity_of_erased(read, realm, &certificate.normalised().identity_key())
     }
 }
@@ -63,10 +72,11 @@ pub mod user {
 /// Group and membership lookups.
 pub mod group {
     pub use crate::group::member::memberships_within;
-    pub use crate::users::group::lookup::{
-        find_by_full_name, load_ancestry, full_name, get, effective_groups, list, list_managed_by, list_managers, list_members, list_memberships, list_subgroups,
-    };
     pub use crate::users::group::is_manager::{is_manager, is_manager_of_any};
+    pub use crate::users::group::lookup::{
+        effective_groups, find_by_full_name, full_name, get, list, list_managed_by, list_managers, list_members,
+        list_memberships, list_subgroups, load_ancestry,
+    };
 }
 
 /// References between the objects of a realm.
@@ -78,7 +88,7 @@ pub mod references {
 
 /// Application role lookups.
 pub mod app_role {
-    pub use crate::users::app_role::effective::{list_assignments, assigned_to_groups};
+    pub use crate::users::app_role::effective::{assigned_to_groups, list_assignments};
 }
 
 /// Client lookups, and the subjects by which clients know users.
@@ -122,7 +132,11 @@ pub mod client {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn pairwise_subject(read: &impl Read, client: &StoredRecord<Clients>, user: UserId) -> Result<UserId, AbortError> {
+    pub fn pairwise_subject(
+        read: &impl Read,
+        client: &StoredRecord<Clients>,
+        user: UserId,
+    ) -> Result<UserId, AbortError> {
         pairwise::to_subject(read, &client.key.0, &client.row.pairwise_sector, user)
     }
 
@@ -130,7 +144,11 @@ pub mod client {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn resolve_subject(read: &impl Read, client: &StoredRecord<Clients>, subject: UserId) -> Result<UserId, AbortError> {
+    pub fn resolve_subject(
+        read: &impl Read,
+        client: &StoredRecord<Clients>,
+        subject: UserId,
+    ) -> Result<UserId, AbortError> {
         pairwise::to_user_id(read, &client.key.0, &client.row.pairwise_sector, subject)
     }
 }
@@ -145,7 +163,7 @@ pub fn is_pre_restore(read: &impl Read, written: Revision) -> Result<bool, Abort
 
 /// Administrative role lookups.
 pub mod role {
-    pub use crate::users::role::effective::{is_any_granted_to, effective_grants, groups_managed_by, list_for_user};
+    pub use crate::users::role::effective::{effective_grants, groups_managed_by, is_any_granted_to, list_for_user};
 }
 
 /// Grants access without a permission check. The calling function has just verified a secret that authorizes the
@@ -181,7 +199,13 @@ pub fn source_caller(caller: &Caller, source: &SourceId) -> Caller {
 ///
 /// # Errors
 /// When storage fails.
-pub fn record_event(tx: &mut Tx<'_>, access: &WriteAccess<'_>, action: &str, object: &str, changes: Value) -> Result<(), AbortError> {
+pub fn record_event(
+    tx: &mut Tx<'_>,
+    access: &WriteAccess<'_>,
+    action: &str,
+    object: &str,
+    changes: Value,
+) -> Result<(), AbortError> {
     access.record_event(tx, action, object, changes)
 }
 
@@ -190,6 +214,12 @@ pub fn record_event(tx: &mut Tx<'_>, access: &WriteAccess<'_>, action: &str, obj
 ///
 /// # Errors
 /// When storage fails.
-pub fn use_once(tx: &mut Tx<'_>, realm: &RealmId, signer: &str, id: &str, expires_at: Timestamp) -> Result<bool, AbortError> {
+pub fn use_once(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    signer: &str,
+    id: &str,
+    expires_at: Timestamp,
+) -> Result<bool, AbortError> {
     crate::client::used_assertion::mark_used(tx, realm, signer, id, expires_at)
 }

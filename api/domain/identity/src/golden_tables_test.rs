@@ -8,12 +8,12 @@ use crate::app_role::{self, RoleDefinition, RoleName};
 use crate::golden::{compare, hex};
 use crate::ids::{GroupId, InvitationId, MessageId, UserId};
 use crate::opaque::TokenHash;
-use crate::role::{RoleHolder, Role};
+use crate::role::{Role, RoleHolder};
 use crate::schedule::{ScheduledEvents, Transition};
 use crate::testing::{id, vo};
 use crate::{
-    applied_config, backchannel, client, factor, openid_federation, stats, import_ledger, invitation, organisation, outbox, policy_set,
-    subscription, restore, review, role, saml_idp, session, token,
+    applied_config, backchannel, client, factor, import_ledger, invitation, openid_federation, organisation, outbox,
+    policy_set, restore, review, role, saml_idp, session, stats, subscription, token,
 };
 
 const USER: UserId = UserId([1; 16]);
@@ -73,7 +73,8 @@ fn tables_of_login_and_lifecycle() {
 fn tables_of_authorization() {
     let (mut lines, editor) = (String::new(), RoleName::parse("wiki/editor").unwrap());
     let named = |number: u64| [(text("n"), number)].into();
-    let definition = RoleDefinition { created_revision: 1, description: text("d"), includes: named(3), needs_approval: true };
+    let definition =
+        RoleDefinition { created_revision: 1, description: text("d"), includes: named(3), needs_approval: true };
     record!(lines, app_role::RoleCatalogues, (vo(), text("wiki")), { roles: [(text("editor"), definition)].into() });
     record!(lines, app_role::RoleAssignments, (vo(), RoleHolder::User(USER), editor.clone()), {
         born: 1, since_ms: 2, starts_ms: 3, ends_ms: 4

@@ -44,19 +44,19 @@ use raft_store_core::{AbortError, TxDecision};
 pub use access::{Caller, Principal};
 pub use authentication::{backchannel, continuation, csrf, factor, link, logout, password, pending, session, signin};
 pub use clients::{client, policy_set};
-pub use domain_error::{ErrorClass, DomainError, ClassifiedError};
-pub use events::{audit, stats, outbox, subscription, rejection, schedule};
-pub use ids::{ClientId, GroupId, InvalidIdError, InvitationId, Kid, SourceId, RealmId, RequestId, UserId, VoName};
+pub use domain_error::{ClassifiedError, DomainError, ErrorClass};
+pub use events::{audit, outbox, rejection, schedule, stats, subscription};
+pub use ids::{ClientId, GroupId, InvalidIdError, InvitationId, Kid, RealmId, RequestId, SourceId, UserId, VoName};
 pub use lifecycle::{
-    expiry, erasure, group_request, import, import_ledger, invitation, last_use, email_template, email_rate_limit, email_cursor,
-    registration, aup, activity,
+    activity, aup, email_cursor, email_rate_limit, email_template, erasure, expiry, group_request, import,
+    import_ledger, invitation, last_use, registration,
 };
 pub use protocols::oauth::{authorize, code, device, direct, exchange, refresh};
 pub use protocols::{openid_federation, saml_idp, voms};
 pub use realms::{applied_config, realm, restore, settings};
 pub use tables::{late_indexes, tables};
-pub use tokens::{audience, binding, consent, discovery, grant, keys, policy, credential, realm_scope, scope, token};
-pub use users::{app_role, group, identity_source, access_blocker, organisation, data_export, review, role, user};
+pub use tokens::{audience, binding, consent, credential, discovery, grant, keys, policy, realm_scope, scope, token};
+pub use users::{access_blocker, app_role, data_export, group, identity_source, organisation, review, role, user};
 
 use events::event;
 

@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Tx, TxDecision};
 
 use crate::TxResult;
-use crate::domain_error::{DomainError, ClassifiedError};
+use crate::domain_error::{ClassifiedError, DomainError};
 
 /// The failure of one operation in a transaction.
 #[derive(Debug)]

@@ -1,7 +1,7 @@
 //! All on-disk ids of this crate (100 to 999, never reused), and the lifecycle of each table.
 
 use raft_store_core::backfill::IndexBackfill;
-use raft_store_core::{AbortError, TableDescriptor, IndexId, MarkerId, SetId, Table, TableId, Tx};
+use raft_store_core::{AbortError, IndexId, MarkerId, SetId, Table, TableDescriptor, TableId, Tx};
 
 use crate::erasure::TraceScanner;
 use crate::ids::{RealmId, UserId};
@@ -9,10 +9,11 @@ use crate::restore::lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableL
 use crate::restore::restriction::{clients, groups, policies, realms, users};
 use crate::restore::{hold, latest, rewrite};
 use crate::{
-    app_role, audit, authorize, backchannel, client, code, consent, device, expiry, erasure, exchange, factor,
-    openid_federation, stats, group, group_request, identity_source, import_ledger, invitation, keys, last_use, email_template, link,
-    email_rate_limit, organisation, outbox, password, pending, policy, policy_set, realm, realm_scope, subscription, refresh,
-    rejection, registration, restore, review, role, aup, saml_idp, schedule, session, settings, signin, token, user, voms,
+    app_role, audit, aup, authorize, backchannel, client, code, consent, device, email_rate_limit, email_template,
+    erasure, exchange, expiry, factor, group, group_request, identity_source, import_ledger, invitation, keys,
+    last_use, link, openid_federation, organisation, outbox, password, pending, policy, policy_set, realm, realm_scope,
+    refresh, registration, rejection, restore, review, role, saml_idp, schedule, session, settings, signin, stats,
+    subscription, token, user, voms,
 };
 
 /// The personal data that a table holds, and how it is handled when a user is deleted.
@@ -77,10 +78,10 @@ macro_rules! tables {
     };
 }
 
-use PersonalData::{Cursor, Expiring, NoUsers, ExpiringShared, Purged, Retained, UserRecord};
 use OnExtract::{OmittedForGroups, OmittedForUsers, Unrelated, Written};
 use OnRestore::{End, Hold, HoldOnRead, KeepLatest, KeepLatestBy, List, Repeat, RollBack};
 use OnScrub::{Keep, Omit, Renew, Rewrite};
+use PersonalData::{Cursor, Expiring, ExpiringShared, NoUsers, Purged, Retained, UserRecord};
 
 tables! {
     100 REALMS: realm::Realms => NoUsers, [List(realms::compare_realm)], Rewrite(rewrite::scrub_realm), Unrelated;

@@ -2,24 +2,26 @@
 
 use std::sync::{Arc, OnceLock};
 
-use raft_store_core::apply::{Overlay, ApplyVerdict, apply};
+use raft_store_core::apply::{ApplyVerdict, Overlay, apply};
 use raft_store_core::memory::{MemoryStore, PlainSealer};
 use raft_store_core::outcomes::Outcomes;
-use raft_store_core::{AbortError, AttemptId, Keyspace, Revision, StoreError, StoredRecord, Timestamp, Tx, TxDecision, View};
+use raft_store_core::{
+    AbortError, AttemptId, Keyspace, Revision, StoreError, StoredRecord, Timestamp, Tx, TxDecision, View,
+};
 use serde_json::Value;
 
 use crate::TxResult;
 use crate::access::Caller;
 use crate::audience::Audience;
 use crate::client::{
-    self, AuthMethod, AuthenticatedClient, ClientAuthError, ClientPatch, ClientSecret, GrantType, NewClient, PresentedCredentials,
-    ClientProof,
+    self, AuthMethod, AuthenticatedClient, ClientAuthError, ClientPatch, ClientProof, ClientSecret, GrantType,
+    NewClient, PresentedCredentials,
 };
 use crate::ids::{ClientId, RealmId};
 use crate::keys::{GeneratedKey, KeyCache, read_keystore};
 use crate::realm::{self, HostName, Issuer, NewRealm, Realms, Settings};
 use crate::scope::ScopeList;
-use crate::token::{self, IssueTokenRequest, IssueTokenError, PreparedToken, RevocationOutcome, TokenSubject};
+use crate::token::{self, IssueTokenError, IssueTokenRequest, PreparedToken, RevocationOutcome, TokenSubject};
 
 /// The cluster time at which every test realm starts: 2023-11-14 22:13:20.
 pub(crate) const START: Timestamp = Timestamp(1_700_000_000_000);
@@ -157,7 +159,8 @@ impl TestRealm {
                 let signer = self.keys.signer(view, &vo(), alg)?.unwrap();
                 // Deterministic for each client, because golden files hold the result.
                 let random = [client.id().as_str().as_bytes()[0]; 16];
-                Ok(token::decide(view, &realm, &request)?.and_then(|permit| token::issue(&permit, &signer, random, None)))
+                Ok(token::decide(view, &realm, &request)?
+                    .and_then(|permit| token::issue(&permit, &signer, random, None)))
             })
             .unwrap()
     }
@@ -175,7 +178,8 @@ impl TestRealm {
 
     pub(crate) fn introspect(&self, caller: &str, token: &str) -> Value {
         let (realm, caller) = (self.realm(), self.login(caller).unwrap());
-        let response = self.store.with_view(|view| token::introspect(view, &realm, &self.keys, &caller, token)).unwrap();
+        let response =
+            self.store.with_view(|view| token::introspect(view, &realm, &self.keys, &caller, token)).unwrap();
         response.unwrap().into_json()
     }
 

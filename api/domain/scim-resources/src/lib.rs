@@ -4,12 +4,12 @@
 pub mod filter;
 pub mod limits;
 pub mod list;
-mod visibility;
 pub mod path;
 pub mod projection;
 mod purge;
 pub mod render;
 pub mod schema;
+mod visibility;
 
-pub use visibility::record_part;
 pub use purge::purge;
+pub use visibility::record_part;

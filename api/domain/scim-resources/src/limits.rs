@@ -47,7 +47,11 @@ pub const TABLE: &[(&str, &str, &str)] = &[
         "10000",
         "about 100 ms of CPU time; use a cursor to go further",
     ),
-    ("SCIM: resources counted in the first seconds after a node starts", "100000", "about 500 ms of CPU time; above this, the response is 503"),
+    (
+        "SCIM: resources counted in the first seconds after a node starts",
+        "100000",
+        "about 500 ms of CPU time; above this, the response is 503",
+    ),
     ("SCIM: members returned unless explicitly requested", "1000", "a group is read more often than its members"),
     ("SCIM: members per response", "10000", "some 2 MiB"),
     ("SCIM: memberships scanned without an index", "30000", "about 200 ms of CPU time"),

@@ -184,11 +184,7 @@ mod tests {
             ResolvedPath::Extension(id) => id.to_owned(),
             ResolvedPath::Attribute { slot, sub } => {
                 let sub = sub.map(|sub| format!(".{}", sub.name)).unwrap_or_default();
-                format!(
-                    "{}{}{sub}",
-                    slot.extension.map(|id| format!("{id}:")).unwrap_or_default(),
-                    slot.attribute.name
-                )
+                format!("{}{}{sub}", slot.extension.map(|id| format!("{id}:")).unwrap_or_default(), slot.attribute.name)
             }
         })
     }

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value};
 
 use crate::limits::MAX_ATTRIBUTES;
-use crate::path::{self, ResolvedPath, AttributeSlot, truncate};
+use crate::path::{self, AttributeSlot, ResolvedPath, truncate};
 use crate::schema::{Attribute, ResourceType, Returned};
 
 /// The reason that `attributes` or `excludedAttributes` was rejected.
@@ -57,7 +57,11 @@ impl Projection {
     ///
     /// # Errors
     /// See [`ProjectionError`].
-    pub fn resolve(names: &ProjectionParams, kind: &ResourceType, others: &[&ResourceType]) -> Result<Self, ProjectionError> {
+    pub fn resolve(
+        names: &ProjectionParams,
+        kind: &ResourceType,
+        others: &[&ResourceType],
+    ) -> Result<Self, ProjectionError> {
         if !names.included.is_empty() && !names.excluded.is_empty() {
             return Err(ProjectionError::ConflictingParameters);
         }
@@ -105,7 +109,9 @@ impl Projection {
             (Returned::Never | Returned::Request, _) => false,
             (Returned::Always, _) | (Returned::Default, Self::Default) => true,
             (Returned::Default, Self::Exclude(named)) => !named.iter().any(is_sub),
-            (Returned::Default, Self::Include(named)) => named.iter().any(|named| is_sub(named) || covers(named, place)),
+            (Returned::Default, Self::Include(named)) => {
+                named.iter().any(|named| is_sub(named) || covers(named, place))
+            }
         }
     }
 
@@ -117,7 +123,9 @@ impl Projection {
                 Value::Object(fields) => {
                     let Some(extension) = kind.extension(name) else { return false };
                     fields.retain(|name, value| match extension.attribute(name) {
-                        Some(attribute) => self.prune_attribute(&AttributeSlot { extension: Some(extension.id), attribute }, value),
+                        Some(attribute) => {
+                            self.prune_attribute(&AttributeSlot { extension: Some(extension.id), attribute }, value)
+                        }
                         None => false,
                     });
                     !fields.is_empty()
@@ -139,7 +147,9 @@ impl Projection {
         }
         let prune = |value: &mut Value| {
             if let Value::Object(fields) = value {
-                fields.retain(|name, _| slot.attribute.sub_attribute(name).is_some_and(|sub| self.includes_sub(slot, sub)));
+                fields.retain(|name, _| {
+                    slot.attribute.sub_attribute(name).is_some_and(|sub| self.includes_sub(slot, sub))
+                });
             }
         };
         match value {

@@ -1,6 +1,6 @@
 //! Cleans up the rows that remain after a user is deleted.
 
-use raft_store_core::{StoreRequest, Store, Tx};
+use raft_store_core::{Store, StoreRequest, Tx};
 use woad_identity::user::{self, PurgeProgress};
 use woad_identity::{RealmId, UserId};
 

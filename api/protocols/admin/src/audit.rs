@@ -107,15 +107,22 @@ async fn load_page(call: &ClusterCall, chain: &AuditChain) -> Result<Json<AuditE
     page.await.map(Json)
 }
 
-pub(crate) async fn set_realm_retention(call: AdminCall<SetRetentionRequest>) -> Result<Json<SetRetentionRequest>, Problem> {
+pub(crate) async fn set_realm_retention(
+    call: AdminCall<SetRetentionRequest>,
+) -> Result<Json<SetRetentionRequest>, Problem> {
     set_retention(&call, &load_realm_chain(&call).await?).await
 }
 
-pub(crate) async fn set_cluster_retention(call: AdminCall<SetRetentionRequest>) -> Result<Json<SetRetentionRequest>, Problem> {
+pub(crate) async fn set_cluster_retention(
+    call: AdminCall<SetRetentionRequest>,
+) -> Result<Json<SetRetentionRequest>, Problem> {
     set_retention(&call, &AuditChain::Cluster).await
 }
 
-async fn set_retention(call: &AdminCall<SetRetentionRequest>, chain: &AuditChain) -> Result<Json<SetRetentionRequest>, Problem> {
+async fn set_retention(
+    call: &AdminCall<SetRetentionRequest>,
+    chain: &AuditChain,
+) -> Result<Json<SetRetentionRequest>, Problem> {
     let keep_days = call.body.keep_days;
     if keep_days.is_some_and(|days| !(1..=audit::MAX_KEEP_DAYS).contains(&days)) {
         return Err(bad_request(format!("keep_days must be null, or between 1 and {}", audit::MAX_KEEP_DAYS)));

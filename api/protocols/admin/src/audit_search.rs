@@ -7,7 +7,7 @@ use serde::Serialize;
 use woad_http::{IpNetwork, Problem};
 use woad_identity::UserId;
 use woad_identity::access::ReadAccess;
-use woad_identity::audit::{EventName, AuditSearchPage, AuditFilter, search_cluster};
+use woad_identity::audit::{self, AuditFilter, AuditSearchPage, EventName};
 use woad_identity::step::HandlerError;
 
 use crate::audit::{AuditEventView, MAX_PAGE};
@@ -33,7 +33,11 @@ impl From<AuditSearchPage> for SearchAuditEventsResponse {
 /// Parses the search criteria in the query, except for the user and the IP address.
 fn parse_search(call: &ClusterCall) -> Result<AuditFilter<'static>, Problem> {
     let number = |name| call.query_param(name).map(|_| call.number_query_param(name, 0)).transpose();
-    let event = call.query_param("event").map(EventName::parse).transpose().map_err(|unknown| bad_request(unknown.to_string()))?;
+    let event = call
+        .query_param("event")
+        .map(EventName::parse)
+        .transpose()
+        .map_err(|unknown| bad_request(unknown.to_string()))?;
     Ok(AuditFilter {
         actor: call.query_param("actor").map(str::to_owned),
         event,
@@ -53,7 +57,7 @@ pub(crate) async fn search_cluster(call: AdminCall) -> Result<Json<SearchAuditEv
     let (criteria, network) = (parse_search(&call)?, parse_network(&call)?);
     let matches_address = |address| network.is_some_and(|network| network.contains(address));
     let search = AuditFilter { ip_filter: network.is_some().then_some(&matches_address), ..criteria };
-    let found = call.read(|view| Ok(search_cluster(view, &search, &call.caller)?)).await?;
+    let found = call.read(|view| Ok(audit::search_cluster(view, &search, &call.caller)?)).await?;
     Ok(Json(found.into()))
 }
 
@@ -106,7 +110,11 @@ mod tests {
         assert_eq!(search_event_names(&node, "person=alice&count=1").await, (events[..1].to_vec(), json!(3)));
         assert_eq!(search_event_names(&node, "person=alice&count=1&before=3").await.0, events[1..]);
         assert_eq!(search_event_names(&node, "until_ms=5").await, (vec![], Value::Null));
-        assert_eq!(search_event_names(&node, "address=10.0.0.0/8").await, (vec![], Value::Null), "all came by the socket");
+        assert_eq!(
+            search_event_names(&node, "address=10.0.0.0/8").await,
+            (vec![], Value::Null),
+            "all came by the socket"
+        );
         for message in ["event=user.suspended", "address=here", "since_ms=today", "count=101", "who=alice", "event="] {
             let response = node.get(&format!("/v1/realms/vo/audit/search?{message}")).await;
             assert_eq!(response.status, 400, "{message}: {}", response.text);

@@ -6,10 +6,10 @@ use raft_store_core::Read as _;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::aup::SetAupRequest;
-use woad_http::{Problem, table_scan};
+use woad_http::{Problem, scan_table};
 use woad_identity::DomainError;
 use woad_identity::access::Permission;
-use woad_identity::aup::{self, SignatureRenewal, AcceptableUsePolicy, AupPatch};
+use woad_identity::aup::{self, AcceptableUsePolicy, AupPatch, SignatureRenewal};
 use woad_identity::step::TransactionStep as _;
 use woad_identity::user::{self, Users};
 
@@ -139,8 +139,9 @@ pub(crate) async fn preview_effect(call: AdminCall<SetAupRequest>) -> Result<Jso
         },
     );
     let counted = counted.await.map_err(Problem::from)?;
-    let count =
-        |predicate: fn(&(bool, bool)) -> bool| counted.as_ref().map(|all| all.iter().filter(|flags| predicate(flags)).count());
+    let count = |predicate: fn(&(bool, bool)) -> bool| {
+        counted.as_ref().map(|all| all.iter().filter(|flags| predicate(flags)).count())
+    };
     Ok(Json(AupChangeEffectView {
         people: count(|_| true),
         stopped: count(|(blocked, _)| *blocked),

@@ -11,7 +11,7 @@ use http::header::CONTENT_TYPE;
 use http::{HeaderValue, StatusCode};
 use raft_store_core::cluster::ClusterControl;
 use raft_store_core::store::BoxFuture;
-use raft_store_core::{StoreRequest, StoreError};
+use raft_store_core::{StoreError, StoreRequest};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Serialize;
 use woad_admin_api::backup::{BackupStatus, CreateBackupRequest};

@@ -5,20 +5,22 @@ use std::ops::Deref;
 use bytes::Bytes;
 use http::header::IF_MATCH;
 use http::{HeaderMap, StatusCode};
-use raft_store_core::{StoreResponse, Freshness, Read, StoreRequest, Revision, StoredRecord, Tx, View};
+use raft_store_core::{Freshness, Read, Revision, StoreRequest, StoreResponse, StoredRecord, Tx, View};
 use serde::de::DeserializeOwned;
 use woad_admin_api::configuration::MAX_SIMULATION_BYTES;
-use woad_admin_api::{BodyRequirement, Endpoint, EmptyBody};
+use woad_admin_api::{BodyRequirement, EmptyBody, Endpoint};
 use woad_http::form::parse_pairs;
 use woad_http::idempotency::IdempotencyKey;
 use woad_http::json::parse;
 use woad_http::limits::MAX_JSON_BYTES;
 use woad_http::media_type::MediaType;
-use woad_http::{BodyError, IncomingRequest, Problem, Rejection, RouteRequirement, RequirementKind, ErrorFormat, UnavailableError};
+use woad_http::{
+    BodyError, ErrorFormat, IncomingRequest, Problem, Rejection, RequirementKind, RouteRequirement, UnavailableError,
+};
 use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::realm::{self, Realms};
 use woad_identity::rejection::RejectionKind;
-use woad_identity::step::{self, OperationError, HandlerError};
+use woad_identity::step::{self, HandlerError, OperationError};
 use woad_identity::{Caller, ClientId, RealmId};
 
 use crate::lifecycle::RunningNode;
@@ -134,7 +136,8 @@ impl RouteRequirement<AdminState> for ClusterCall {
             let detail = "This node belongs to no running cluster: create one (woadctl cluster init), or join one";
             Problem::new(StatusCode::CONFLICT, detail).with_kind("uninitialised")
         })?;
-        let parameters = incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?;
+        let parameters =
+            incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?;
         let query = parse_pairs(incoming.parts.uri.query().unwrap_or_default().as_bytes());
         let query = query.map_err(|error| to_rejection(&error.into()))?;
         let bytes = read_body(&mut incoming).await?;
@@ -161,8 +164,11 @@ impl ClusterCall {
         for (position, (name, value)) in self.query.iter().enumerate() {
             if !endpoint.query.contains(&name.as_str()) {
                 let known = endpoint.query.join(", ");
-                let known =
-                    if known.is_empty() { "this operation has no parameters".to_owned() } else { format!("expected one of {known}") };
+                let known = if known.is_empty() {
+                    "this operation has no parameters".to_owned()
+                } else {
+                    format!("expected one of {known}")
+                };
                 return Err(bad_request(format!("The parameter `{name}` is unknown: {known}")));
             }
             if value.is_empty() && !MAY_BE_EMPTY.contains(&name.as_str()) {
@@ -209,7 +215,11 @@ impl ClusterCall {
     /// Returns the page size from the `count` query parameter. `max` is both the maximum and the default.
     pub(crate) fn page_size(&self, max: usize) -> Result<usize, Problem> {
         let count = usize::try_from(self.number_query_param("count", max as u64)?).unwrap_or(usize::MAX);
-        if (1..=max).contains(&count) { Ok(count) } else { Err(bad_request(format!("count must be between 1 and {max}"))) }
+        if (1..=max).contains(&count) {
+            Ok(count)
+        } else {
+            Err(bad_request(format!("count must be between 1 and {max}")))
+        }
     }
 
     /// Parses the realm ID, which is the first path parameter. Realm IDs are lower case, so the parameter is
@@ -258,7 +268,11 @@ impl ClusterCall {
     }
 
     /// Returns read access to a realm's records, if the operator may read the realm.
-    pub(crate) fn authorize_read<'a, R: Read>(&'a self, read: &'a R, realm: &'a RealmId) -> Result<ReadAccess<'a, R>, HandlerError<Problem>> {
+    pub(crate) fn authorize_read<'a, R: Read>(
+        &'a self,
+        read: &'a R,
+        realm: &'a RealmId,
+    ) -> Result<ReadAccess<'a, R>, HandlerError<Problem>> {
         Ok(access::authorize_read(read, realm, &self.caller, Permission::ReadRealm)?)
     }
 

@@ -17,8 +17,8 @@ use woad_identity::client::{
 use woad_identity::step::TransactionStep;
 use woad_identity::{ClientId, UserId};
 
-use crate::responses::CreatedResponse;
 use crate::call::{AdminCall, ClusterCall, bad_request, client_not_found};
+use crate::responses::CreatedResponse;
 
 fn to_client_object(client: &StoredRecord<Clients>) -> Result<ClientObject, AbortError> {
     to_object(&client.key.1, &client.row)
@@ -58,8 +58,9 @@ pub(crate) struct ClientView {
 impl ClientView {
     fn load(access: ReadAccess<'_, View<'_>>, client: &StoredRecord<Clients>) -> Result<Self, AbortError> {
         // A deleted user has no name, so the ID is shown instead.
-        let name =
-            |id: UserId| Ok::<_, AbortError>(access.user(id)?.map_or_else(|| id.to_string(), |user| user.row.user_name));
+        let name = |id: UserId| {
+            Ok::<_, AbortError>(access.user(id)?.map_or_else(|| id.to_string(), |user| user.row.user_name))
+        };
         let id = &client.key.1;
         let registration = access.registration(id)?;
         let person = registration.as_ref().map(ClientRegistration::registrant).transpose()?.flatten();
@@ -92,7 +93,9 @@ pub(crate) fn validate_redirect_uris(fields: &ClientPatch) -> Result<(), Problem
         if let Some(invalid_uri) = uris.iter().flatten().find(|uri| !client::is_redirect_uri(uri)) {
             let requirement = "it must begin with https://, http://localhost, http://127.0.0.1 or the application's own \
                 scheme, and must not have a #fragment";
-            return Err(bad_request(format!("{field}: {invalid_uri:?} is invalid: {requirement}")).with_kind("invalid-client"));
+            return Err(
+                bad_request(format!("{field}: {invalid_uri:?} is invalid: {requirement}")).with_kind("invalid-client")
+            );
         }
     }
     Ok(())
@@ -104,14 +107,17 @@ fn choose_client_id(call: &AdminCall<CreateClientRequest<ClientPatch>>) -> Resul
     ClientId::parse(&id).map_err(|_| bad_request("client_id must be visible ASCII, at most 256 characters"))
 }
 
-pub(crate) async fn create(call: AdminCall<CreateClientRequest<ClientPatch>>) -> Result<CreatedResponse<CreateClientResponse>, Problem> {
+pub(crate) async fn create(
+    call: AdminCall<CreateClientRequest<ClientPatch>>,
+) -> Result<CreatedResponse<CreateClientResponse>, Problem> {
     let (realm, id) = (call.realm_id()?, choose_client_id(&call)?);
     let new = NewClient { id: id.clone(), fields: merge_template(&call.body)?, dynamically_registered: false };
     validate_redirect_uris(&new.fields)?;
     let key = call.idempotency_key(realm.as_str())?;
     let secret = ClientSecret::from_random(&call.random_bytes()?);
     let result = call.transact(|tx| {
-        let create_client = |tx: &mut Tx<'_>| Ok(client::create(tx, &call.load_realm(tx)?, &new, &secret, &call.caller).into_result()?);
+        let create_client =
+            |tx: &mut Tx<'_>| Ok(client::create(tx, &call.load_realm(tx)?, &new, &secret, &call.caller).into_result()?);
         create_once(tx, key.as_ref(), |_| id.to_string(), create_client)
     });
     let result = result.await?;
@@ -124,7 +130,11 @@ pub(crate) async fn create(call: AdminCall<CreateClientRequest<ClientPatch>>) ->
     };
     let client = load_client_object(&call, &id, Freshness::AtLeast(result.revision)).await?;
     let location = Some(SHOW.build_path(&[realm.as_str(), id.as_str()]));
-    Ok(CreatedResponse { location, replayed: note.is_some(), body: CreateClientResponse { client, client_secret: secret, note } })
+    Ok(CreatedResponse {
+        location,
+        replayed: note.is_some(),
+        body: CreateClientResponse { client, client_secret: secret, note },
+    })
 }
 
 async fn load_client_object(call: &ClusterCall, id: &ClientId, freshness: Freshness) -> Result<ClientObject, Problem> {
@@ -146,7 +156,8 @@ pub(crate) struct ClientPage {
 
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ClientPage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after = call.query_param("after").map(ClientId::parse).transpose().map_err(|error| bad_request(error.to_string()))?;
+    let after =
+        call.query_param("after").map(ClientId::parse).transpose().map_err(|error| bad_request(error.to_string()))?;
     let page = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let found = call.authorize_read(view, &realm)?.clients(after.as_ref(), count)?;
@@ -169,7 +180,8 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClientView>, Problem> {
 pub(crate) async fn update(call: AdminCall<ClientPatch>) -> Result<Json<ClientObject>, Problem> {
     let id = call.client_id()?;
     validate_redirect_uris(&call.body)?;
-    let row = call.transact(|tx| Ok(client::update(tx, &call.load_realm(tx)?, &id, &call.body, &call.caller).into_result()?));
+    let row =
+        call.transact(|tx| Ok(client::update(tx, &call.load_realm(tx)?, &id, &call.body, &call.caller).into_result()?));
     to_response(&id, &row.await?.value)
 }
 
@@ -212,14 +224,17 @@ pub(crate) struct RotateClientSecretResponse {
     client_secret: String,
 }
 
-pub(crate) async fn rotate_secret(call: AdminCall<RotateSecretRequest>) -> Result<Json<RotateClientSecretResponse>, Problem> {
+pub(crate) async fn rotate_secret(
+    call: AdminCall<RotateSecretRequest>,
+) -> Result<Json<RotateClientSecretResponse>, Problem> {
     let (realm, id) = (call.realm_id()?, call.client_id()?);
     let ends = match call.body.end_tokens {
         Some(true) => RevocationScope::IncludingTokens,
         _ => RevocationScope::SecretOnly,
     };
     let secret = ClientSecret::from_random(&call.random_bytes()?);
-    let rotate = call.transact(|tx| Ok(client::rotate_secret(tx, &realm, &id, &secret, ends, &call.caller).into_result()?));
+    let rotate =
+        call.transact(|tx| Ok(client::rotate_secret(tx, &realm, &id, &secret, ends, &call.caller).into_result()?));
     rotate.await?;
     Ok(Json(RotateClientSecretResponse { client_id: id.to_string(), client_secret: secret.reveal().to_owned() }))
 }

@@ -4,7 +4,7 @@ use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::email_template::EmailTemplateRequest;
-use woad_enrolment::email::overrides::{self, EmailTemplateKey, EmailTemplate, EmailTemplateError};
+use woad_enrolment::email::overrides::{self, EmailTemplateError, EmailTemplateKey, ResolvedTemplate};
 use woad_enrolment::email::{EmailKind, RenderedEmail};
 use woad_http::Problem;
 use woad_identity::DomainError;
@@ -37,13 +37,14 @@ struct TemplateVariableView {
 
 fn list_variables(kind: EmailKind) -> Vec<TemplateVariableView> {
     let common = ["organisation", "name"].map(|name| TemplateVariableView { name, optional: name == "name" });
-    let specific = kind.samples().into_iter().map(|sample| TemplateVariableView { name: sample.name, optional: sample.optional });
+    let specific =
+        kind.samples().into_iter().map(|sample| TemplateVariableView { name: sample.name, optional: sample.optional });
     common.into_iter().chain(specific).collect()
 }
 
 impl EmailTemplateView {
-    fn from_template(text: EmailTemplate) -> (Self, String) {
-        let EmailTemplate { kind, language, is_custom: replaced, source } = text;
+    fn from_template(text: ResolvedTemplate) -> (Self, String) {
+        let ResolvedTemplate { kind, language, is_custom: replaced, source } = text;
         let view = Self { letter: kind.name(), language, replaced, when: kind.when(), values: list_variables(kind) };
         (view, source)
     }
@@ -85,12 +86,16 @@ fn parse_template_key(call: &ClusterCall) -> Result<EmailTemplateKey, Problem> {
 
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListEmailTemplatesResponse>, Problem> {
     let all = call.read(|view| Ok(overrides::list(view, &call.load_realm(view)?.key, &call.caller)?));
-    Ok(Json(ListEmailTemplatesResponse { letters: all.await?.into_iter().map(|text| EmailTemplateView::from_template(text).0).collect() }))
+    Ok(Json(ListEmailTemplatesResponse {
+        letters: all.await?.into_iter().map(|text| EmailTemplateView::from_template(text).0).collect(),
+    }))
 }
 
 pub(crate) async fn show(call: AdminCall) -> Result<Json<EmailTemplateDetailsView>, Problem> {
     let template_key = parse_template_key(&call)?;
-    let found = call.read(|view| Ok(overrides::load(view, &call.load_realm(view)?.key, &template_key, &call.caller)?.map_err(to_problem)?));
+    let found = call.read(|view| {
+        Ok(overrides::load(view, &call.load_realm(view)?.key, &template_key, &call.caller)?.map_err(to_problem)?)
+    });
     let (summary, text) = EmailTemplateView::from_template(found.await?);
     Ok(Json(EmailTemplateDetailsView { of: summary, text }))
 }
@@ -115,8 +120,9 @@ pub(crate) async fn reset(call: AdminCall) -> Result<(), Problem> {
 
 async fn render_preview(call: &ClusterCall, text: Option<&str>) -> Result<Json<EmailPreviewView>, Problem> {
     let template_key = parse_template_key(call)?;
-    let rendered =
-        call.read(|view| Ok(overrides::preview(view, &call.load_realm(view)?, &template_key, text, &call.caller)?.map_err(to_problem)?));
+    let rendered = call.read(|view| {
+        Ok(overrides::preview(view, &call.load_realm(view)?, &template_key, text, &call.caller)?.map_err(to_problem)?)
+    });
     let RenderedEmail { subject, text } = rendered.await?;
     Ok(Json(EmailPreviewView { subject, text }))
 }
@@ -153,7 +159,8 @@ mod tests {
         assert_eq!(rejection.problem(), (400, "invalid-text".to_owned()));
         assert!(rejection.text.contains("Line 3") && rejection.text.contains("usr"), "{}", rejection.text);
         let listed = node.get(PATH).await.json();
-        let specific: Vec<_> = listed["letters"].as_array().unwrap().iter().filter(|sample| sample["replaced"] == true).collect();
+        let specific: Vec<_> =
+            listed["letters"].as_array().unwrap().iter().filter(|sample| sample["replaced"] == true).collect();
         assert_eq!(specific.len(), 1);
         let reset = async || node.call("DELETE", &at, &[], "").await;
         assert_eq!(reset().await.status, 204);

@@ -9,14 +9,14 @@ use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::ClientId;
 use woad_identity::exchange::policy::{
-    self, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule, ClientSelector,
+    self, ClientSelector, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule,
 };
 use woad_identity::policy::{MatchingPolicy, PolicyRule};
 use woad_identity::scope::Scope;
 use woad_identity::step::TransactionStep;
 
-use crate::responses::CreatedResponse;
 use crate::call::{AdminCall, bad_request, not_found};
+use crate::responses::CreatedResponse;
 
 /// A token exchange policy.
 #[derive(Serialize, JsonSchema)]
@@ -68,8 +68,12 @@ fn invalid_policy(detail: &str) -> Problem {
 fn parse_client_selector(client: Option<&str>, scope: Option<&str>) -> Result<ClientSelector, Problem> {
     match (client, scope) {
         (None, None) => Ok(ClientSelector::Any),
-        (Some(client), None) => ClientId::parse(client).map(ClientSelector::ById).map_err(|_| invalid_policy("no such client")),
-        (None, Some(scope)) => Scope::parse(scope).map(ClientSelector::ByScope).map_err(|error| invalid_policy(&error.to_string())),
+        (Some(client), None) => {
+            ClientId::parse(client).map(ClientSelector::ById).map_err(|_| invalid_policy("no such client"))
+        }
+        (None, Some(scope)) => {
+            Scope::parse(scope).map(ClientSelector::ByScope).map_err(|error| invalid_policy(&error.to_string()))
+        }
         (Some(_), Some(_)) => Err(invalid_policy("each side of the policy can specify a client or a scope, not both")),
     }
 }

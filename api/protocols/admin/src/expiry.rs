@@ -112,7 +112,11 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ExpiryPage>, Problem> {
 
 pub(crate) async fn approve(call: AdminCall) -> Result<Json<ApproveExpiriesResponse>, Problem> {
     let (expiries, next) = load_page(&call).await?;
-    let waiting: Vec<_> = expiries.into_iter().filter(|expiry| expiry.awaits_approval).map(|expiry| (expiry.subject, expiry.stage)).collect();
+    let waiting: Vec<_> = expiries
+        .into_iter()
+        .filter(|expiry| expiry.awaits_approval)
+        .map(|expiry| (expiry.subject, expiry.stage))
+        .collect();
     let approved = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(lifecycle::approve(tx, &realm, &waiting, &call.caller)?.into_inner())
@@ -124,7 +128,9 @@ pub(crate) async fn exempt(call: AdminCall<ExemptRequest>) -> Result<(), Problem
     let exempted = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         let subject = match (&call.body.user, &call.body.client) {
-            (Some(user), None) => LifecycleSubject::User(UserRef::parse_lenient(user).load(call.authorize_read(tx, &realm.key)?)?.key.1),
+            (Some(user), None) => {
+                LifecycleSubject::User(UserRef::parse_lenient(user).load(call.authorize_read(tx, &realm.key)?)?.key.1)
+            }
             (None, Some(client)) => LifecycleSubject::Client(ClientId::parse(client).map_err(|_| client_not_found())?),
             _ => return Err(bad_request("specify either a user or a client").into()),
         };
@@ -148,7 +154,8 @@ mod tests {
         node.post("/v1/realms/vo/users", &json!({ "user_name": "mira" }).to_string()).await;
         assert_eq!(node.get(LIFECYCLE_PATH).await.json(), json!({ "ends": [] }));
         assert_eq!(node.post(&format!("{LIFECYCLE_PATH}/go-on"), "").await.json(), json!({ "approved": 0 }));
-        let spare = async |body: serde_json::Value| node.post(&format!("{LIFECYCLE_PATH}/spare"), &body.to_string()).await;
+        let spare =
+            async |body: serde_json::Value| node.post(&format!("{LIFECYCLE_PATH}/spare"), &body.to_string()).await;
         assert_eq!(spare(json!({ "user": "mira" })).await.status, 204);
         let labels = &node.get("/v1/realms/vo/users/name:mira").await.json()["labels"];
         assert_eq!(labels[0]["name"], "lifecycle.ignore", "{labels}");

@@ -13,7 +13,7 @@ use woad_identity::exchange::{self, ExchangeError, ScopeCheckOutcome};
 use woad_identity::policy::ScopePolicyDecision;
 use woad_identity::scope::ScopeList;
 use woad_identity::token::{
-    self, ScopeDropReason, TokenExplanation, ScopeGrantReason, PreviewRequest, ScopeExplanation, ScopeVerdict, explain,
+    self, PreviewRequest, ScopeDropReason, ScopeExplanation, ScopeGrantReason, ScopeVerdict, TokenExplanation, explain,
 };
 
 use crate::call::{AdminCall, bad_request, client_not_found};
@@ -81,15 +81,23 @@ fn to_scope_decision_view(explained: ScopeExplanation) -> ScopeDecisionView {
         rule: None,
     };
     let view = match explained.verdict {
-        ScopeVerdict::Granted(ScopeGrantReason::HeldByClient) => plain("granted", "the client holds it and acts on its own behalf"),
+        ScopeVerdict::Granted(ScopeGrantReason::HeldByClient) => {
+            plain("granted", "the client holds it and acts on its own behalf")
+        }
         ScopeVerdict::Granted(ScopeGrantReason::OpenId) => plain("granted", "no policy can remove openid"),
-        ScopeVerdict::Granted(ScopeGrantReason::Policy(by)) => to_policy_decision_view("granted", "a policy permits it", by),
+        ScopeVerdict::Granted(ScopeGrantReason::Policy(by)) => {
+            to_policy_decision_view("granted", "a policy permits it", by)
+        }
         ScopeVerdict::Dropped(ScopeDropReason::MissingRole) => {
             plain("dropped", "it grants privileges over the realm, and the user has no role that includes all of them")
         }
-        ScopeVerdict::Dropped(ScopeDropReason::Policy(by)) => to_policy_decision_view("dropped", "a policy denies it", by),
+        ScopeVerdict::Dropped(ScopeDropReason::Policy(by)) => {
+            to_policy_decision_view("dropped", "a policy denies it", by)
+        }
         ScopeVerdict::Dropped(ScopeDropReason::NoPolicy) => plain("dropped", "no policy permits it"),
-        ScopeVerdict::Dropped(ScopeDropReason::NoLongerHeldByClient) => plain("dropped", "the client no longer holds it"),
+        ScopeVerdict::Dropped(ScopeDropReason::NoLongerHeldByClient) => {
+            plain("dropped", "the client no longer holds it")
+        }
         ScopeVerdict::Dropped(ScopeDropReason::OwnerInactive) => {
             plain("dropped", "the client's owners chose it, and one of them is not active or none is left")
         }
@@ -187,7 +195,9 @@ pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Resul
         };
         let preview = PreviewRequest { client: &client, user, grant, scopes: scopes.as_ref(), expires_in: None };
         let explained = explain(view, &realm, &preview)?;
-        let Some(from) = &from else { return Ok((explained, None, token::estimate_size(view, &realm, &preview, &audience)?)) };
+        let Some(from) = &from else {
+            return Ok((explained, None, token::estimate_size(view, &realm, &preview, &audience)?));
+        };
         let from = call.authorize_read(view, &realm.key)?.client(from)?.ok_or_else(client_not_found)?;
         let requested = explained.scopes.iter().map(|entry| entry.scope.clone()).collect();
         Ok((explained, Some(exchange::explain(view, &realm, &from, &client, &requested)?), None))

@@ -1,11 +1,14 @@
 //! Handlers for users' requests to join groups.
 
 use axum::Json;
-use raft_store_core::{StoreResponse, Freshness, StoredRecord};
+use raft_store_core::{Freshness, StoreResponse, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::group_request::{ApproveGroupRequest, RejectGroupRequest};
-use woad_enrolment::group_request::{GroupRequestDecision, GroupRequestFilter, GroupRequestNotFoundError, ResolvedGroupRequest, decide, list as found, build_view};
+use woad_enrolment::group_request::{
+    GroupRequestDecision, GroupRequestFilter, GroupRequestNotFoundError, ResolvedGroupRequest, build_view, decide,
+    list as found,
+};
 use woad_http::Problem;
 use woad_identity::group_request::{GroupRequestState, GroupRequests};
 use woad_identity::step::TransactionStep;
@@ -69,7 +72,9 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListGroupRequestsRespon
     let (user, group, state) = (call.query_param("user"), call.query_param("group"), call.query_param("state"));
     let parse_state = |state: &str| GroupRequestState::ALL.into_iter().find(|known| known.name() == state);
     let state = match state {
-        Some(state) => Some(parse_state(state).ok_or_else(|| bad_request("state must be pending, approved or refused"))?),
+        Some(state) => {
+            Some(parse_state(state).ok_or_else(|| bad_request("state must be pending, approved or refused"))?)
+        }
         None if user.is_none() && group.is_none() => Some(GroupRequestState::Pending),
         None => None,
     };
@@ -77,7 +82,8 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListGroupRequestsRespon
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
         // A user or group in the filter must exist.
-        let user_name = user.map(|user| UserRef::parse_lenient(user).load(access)).transpose()?.map(|user| user.row.user_name);
+        let user_name =
+            user.map(|user| UserRef::parse_lenient(user).load(access)).transpose()?.map(|user| user.row.user_name);
         let group = group.map(|group| GroupRef::parse_lenient(group).load(access)).transpose()?;
         let group_name = group.map(|group| access.full_name(group.key.1)).transpose()?.flatten();
         let filter = GroupRequestFilter { user_name, group_name, state };
@@ -100,7 +106,10 @@ fn request_not_found() -> Problem {
     DomainError::from(GroupRequestNotFoundError).into()
 }
 
-async fn apply_decision(call: &ClusterCall, decision: &GroupRequestDecision) -> Result<Json<GroupRequestView>, Problem> {
+async fn apply_decision(
+    call: &ClusterCall,
+    decision: &GroupRequestDecision,
+) -> Result<Json<GroupRequestView>, Problem> {
     let id = RequestId::parse(call.path_param(1)).map_err(|_| request_not_found())?;
     let random = call.random_bytes()?;
     let result: StoreResponse<StoredRecord<GroupRequests>> = call

@@ -30,8 +30,9 @@ async fn setup_with_requests() -> (TestNode, [String; 2]) {
 
 async fn list_requests(node: &TestNode, query: &str) -> Vec<String> {
     let response = node.get(&format!("{REQUESTS}{query}")).await.json();
-    let summarise =
-        |entry: &serde_json::Value| format!("{} {}", entry["user_name"].as_str().unwrap(), entry["state"].as_str().unwrap());
+    let summarise = |entry: &serde_json::Value| {
+        format!("{} {}", entry["user_name"].as_str().unwrap(), entry["state"].as_str().unwrap())
+    };
     response["requests"].as_array().unwrap().iter().map(summarise).collect()
 }
 

@@ -231,7 +231,10 @@ async fn policies_are_created_replaced_and_deleted() {
     for replayed in [false, true] {
         let created = node.call("POST", path, &key, &deny.to_string()).await;
         assert_eq!((created.status.as_u16(), created.headers.contains_key("idempotency-replayed")), (201, replayed));
-        assert_eq!((&created.json()["id"], &created.headers["location"]), (&json!(2), &format!("{path}/2").parse().unwrap()));
+        assert_eq!(
+            (&created.json()["id"], &created.headers["location"]),
+            (&json!(2), &format!("{path}/2").parse().unwrap())
+        );
         assert_eq!(created.json()["scopes"], json!(["storage.read:/x"]));
     }
     for (body, status, kind) in [

@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::{TestResponse, TestNode};
+use crate::testing::{TestNode, TestResponse};
 
 const USERS: &str = "/v1/realms/vo/users";
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";

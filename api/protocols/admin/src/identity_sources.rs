@@ -5,7 +5,8 @@ use raft_store_core::Revision;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::identity_source::{
-    CreateSourceRequest, CreateScimKeyRequest, MoveUserRequest, SHOW, SourceSettingValues, SyncSourceRequest, TestSourceRequest, UpdateSourceRequest,
+    CreateScimKeyRequest, CreateSourceRequest, MoveUserRequest, SHOW, SourceSettingValues, SyncSourceRequest,
+    TestSourceRequest, UpdateSourceRequest,
 };
 use woad_connectors::connection_test::{self, ConnectionTestResponse, ConnectionTestResult};
 use woad_connectors::{SourceRequestContext, with_generated_key};
@@ -14,10 +15,10 @@ use woad_identity::opaque::OpaqueToken;
 use woad_identity::step::TransactionStep;
 use woad_identity::{DomainError, GroupId, SourceId, UserId};
 use woad_identity_sources::lint::LintFinding;
-use woad_identity_sources::{SourceChange, LOCAL, MappingPreview, SourceConfig, SourceView, scim_keys, sync_runs};
+use woad_identity_sources::{LOCAL, MappingPreview, SourceChange, SourceConfig, SourceView, scim_keys, sync_runs};
 
-use crate::responses::CreatedResponse;
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::responses::CreatedResponse;
 use crate::users::{UserRef, UserView};
 
 /// Maximum number of users per page.
@@ -31,7 +32,11 @@ fn parse_source_id(text: &str) -> Result<SourceId, Problem> {
     SourceId::parse(&text.to_ascii_lowercase()).map_err(|_| source_not_found())
 }
 
-pub(crate) fn build_change(preset: Option<&str>, settings: &SourceSettingValues, if_revision: Option<Revision>) -> SourceChange {
+pub(crate) fn build_change(
+    preset: Option<&str>,
+    settings: &SourceSettingValues,
+    if_revision: Option<Revision>,
+) -> SourceChange {
     let values = settings.iter().map(|(name, value)| (name.clone(), value.as_ref().map(|value| value.0.clone())));
     SourceChange { preset: preset.map(str::to_owned), values: values.collect(), if_revision }
 }
@@ -40,7 +45,11 @@ pub(crate) fn build_change(preset: Option<&str>, settings: &SourceSettingValues,
 /// the source is contacted.
 async fn build_request_context(call: &ClusterCall) -> Result<SourceRequestContext<'_>, Problem> {
     call.read(|view| call.load_realm(view).map(drop)).await?;
-    Ok(SourceRequestContext { services: &call.running.services, request: call.request.clone(), caller: call.caller.clone() })
+    Ok(SourceRequestContext {
+        services: &call.running.services,
+        request: call.request.clone(),
+        caller: call.caller.clone(),
+    })
 }
 
 fn flatten_result<T>(result: ConnectionTestResult<T>) -> Result<T, Problem> {
@@ -49,14 +58,18 @@ fn flatten_result<T>(result: ConnectionTestResult<T>) -> Result<T, Problem> {
 
 async fn load_status(call: &ClusterCall, id: &SourceId) -> Result<SourceView, Problem> {
     call.read(|view| {
-        Ok(woad_identity_sources::find_source_view(view, &call.load_realm(view)?, id, &call.caller)?.ok_or_else(source_not_found)?)
+        Ok(woad_identity_sources::find_source_view(view, &call.load_realm(view)?, id, &call.caller)?
+            .ok_or_else(source_not_found)?)
     })
     .await
 }
 
 async fn save(call: &ClusterCall, id: &SourceId, change: &SourceChange, untested: bool) -> Result<SourceView, Problem> {
     if !untested {
-        flatten_result(connection_test::run_before_saving(&build_request_context(call).await?, (&call.realm_id()?, id), change).await)?;
+        flatten_result(
+            connection_test::run_before_saving(&build_request_context(call).await?, (&call.realm_id()?, id), change)
+                .await,
+        )?;
     }
     let saved = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
@@ -67,12 +80,22 @@ async fn save(call: &ClusterCall, id: &SourceId, change: &SourceChange, untested
 }
 
 pub(crate) async fn create(call: AdminCall<CreateSourceRequest>) -> Result<CreatedResponse<SourceView>, Problem> {
-    let invalid_id = |_| bad_request("id must be at most 32 lower-case letters, digits and inner hyphens, and must not be local or new");
+    let invalid_id = |_| {
+        bad_request("id must be at most 32 lower-case letters, digits and inner hyphens, and must not be local or new")
+    };
     let (id, body) = (SourceId::parse(&call.body.id).map_err(invalid_id)?, &call.body);
-    let change =
-        with_generated_key(&build_request_context(&call).await?, &call.realm_id()?, build_change(Some(&body.preset), &body.settings, None)).await?;
+    let change = with_generated_key(
+        &build_request_context(&call).await?,
+        &call.realm_id()?,
+        build_change(Some(&body.preset), &body.settings, None),
+    )
+    .await?;
     let body = save(&call, &id, &change, body.untested).await?;
-    Ok(CreatedResponse { location: Some(SHOW.build_path(&[call.realm_id()?.as_str(), id.as_str()])), replayed: false, body })
+    Ok(CreatedResponse {
+        location: Some(SHOW.build_path(&[call.realm_id()?.as_str(), id.as_str()])),
+        replayed: false,
+        body,
+    })
 }
 
 pub(crate) async fn update(call: AdminCall<UpdateSourceRequest>) -> Result<Json<SourceView>, Problem> {
@@ -88,7 +111,8 @@ pub(crate) struct ListIdentitySourcesResponse {
 }
 
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListIdentitySourcesResponse>, Problem> {
-    let all = call.read(|view| Ok(woad_identity_sources::list_source_views(view, &call.load_realm(view)?, &call.caller)?));
+    let all =
+        call.read(|view| Ok(woad_identity_sources::list_source_views(view, &call.load_realm(view)?, &call.caller)?));
     Ok(Json(ListIdentitySourcesResponse { identity_managers: all.await? }))
 }
 
@@ -98,7 +122,9 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<SourceView>, Problem> {
 
 pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
     let (realm, id) = (call.realm_id()?, parse_source_id(call.path_param(1))?);
-    call.transact(|tx| Ok(woad_identity_sources::delete(tx, (&realm, &id), &call.caller).into_result()?)).await.map(drop)
+    call.transact(|tx| Ok(woad_identity_sources::delete(tx, (&realm, &id), &call.caller).into_result()?))
+        .await
+        .map(drop)
 }
 
 pub(crate) async fn test(call: AdminCall<TestSourceRequest>) -> Result<Json<ConnectionTestResponse>, Problem> {
@@ -110,7 +136,10 @@ pub(crate) async fn test(call: AdminCall<TestSourceRequest>) -> Result<Json<Conn
 pub(crate) async fn preview(call: AdminCall<TestSourceRequest>) -> Result<Json<MappingPreview>, Problem> {
     let change = build_change(call.body.preset.as_deref(), &call.body.settings, None);
     let (realm, id) = (call.realm_id()?, parse_source_id(call.path_param(1))?);
-    flatten_result(connection_test::preview(&build_request_context(&call).await?, (&realm, &id), &change, &call.body.person).await).map(Json)
+    flatten_result(
+        connection_test::preview(&build_request_context(&call).await?, (&realm, &id), &change, &call.body.person).await,
+    )
+    .map(Json)
 }
 
 /// A requested synchronisation.
@@ -121,9 +150,14 @@ pub(crate) struct SyncIdentitySourceResponse {
     run: u64,
 }
 
-pub(crate) async fn synchronise(call: AdminCall<SyncSourceRequest>) -> Result<Json<SyncIdentitySourceResponse>, Problem> {
-    let (realm, id, options) = (call.realm_id()?, parse_source_id(call.path_param(1))?, (call.body.dry_run, call.body.suspend_up_to));
-    let requested = call.transact(|tx| Ok(sync_runs::request_sync(tx, (&realm, &id), options, &call.caller).into_result()?)).await?;
+pub(crate) async fn synchronise(
+    call: AdminCall<SyncSourceRequest>,
+) -> Result<Json<SyncIdentitySourceResponse>, Problem> {
+    let (realm, id, options) =
+        (call.realm_id()?, parse_source_id(call.path_param(1))?, (call.body.dry_run, call.body.suspend_up_to));
+    let requested = call
+        .transact(|tx| Ok(sync_runs::request_sync(tx, (&realm, &id), options, &call.caller).into_result()?))
+        .await?;
     Ok(Json(SyncIdentitySourceResponse { run: requested.value }))
 }
 
@@ -139,11 +173,16 @@ pub(crate) struct SourceUserPage {
 
 pub(crate) async fn list_users(call: AdminCall) -> Result<Json<SourceUserPage>, Problem> {
     let (id, count) = (parse_source_id(call.path_param(1))?, call.page_size(MAX_PAGE)?);
-    let after = call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after must be a user's id"))?;
+    let after = call
+        .query_param("after")
+        .map(UserId::parse)
+        .transpose()
+        .map_err(|_| bad_request("after must be a user's id"))?;
     let page = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         call.authorize_read(view, &realm)?;
-        let users = SourceConfig::load(view, &realm, &id)?.ok_or_else(source_not_found)?.list_users(view, after, count)?;
+        let users =
+            SourceConfig::load(view, &realm, &id)?.ok_or_else(source_not_found)?.list_users(view, after, count)?;
         let next = users.last().filter(|_| users.len() == count).map(|last| last.key.1.to_string());
         Ok(SourceUserPage { users: users.iter().map(UserView::from_stored).collect::<Result<_, _>>()?, next })
     });
@@ -160,8 +199,11 @@ pub(crate) struct CreateScimKeyResponse {
     scim_url: Option<String>,
 }
 
-pub(crate) async fn create_key(call: AdminCall<CreateScimKeyRequest>) -> Result<CreatedResponse<CreateScimKeyResponse>, Problem> {
-    let (realm, id, key) = (call.realm_id()?, parse_source_id(call.path_param(1))?, OpaqueToken::from_random(&call.random_bytes()?));
+pub(crate) async fn create_key(
+    call: AdminCall<CreateScimKeyRequest>,
+) -> Result<CreatedResponse<CreateScimKeyResponse>, Problem> {
+    let (realm, id, key) =
+        (call.realm_id()?, parse_source_id(call.path_param(1))?, OpaqueToken::from_random(&call.random_bytes()?));
     let (scim_url, lifetime_ms) = (load_status(&call, &id).await?.scim_url, u64::from(call.body.valid_seconds) * 1000);
     call.transact(|tx| Ok(scim_keys::add(tx, (&realm, &id), (&key, lifetime_ms), &call.caller).into_result()?)).await?;
     let body = CreateScimKeyResponse { id: scim_keys::format_id(&key.hash()), key: key.reveal().to_owned(), scim_url };
@@ -170,7 +212,9 @@ pub(crate) async fn create_key(call: AdminCall<CreateScimKeyRequest>) -> Result<
 
 pub(crate) async fn delete_key(call: AdminCall) -> Result<(), Problem> {
     let (realm, id) = (call.realm_id()?, parse_source_id(call.path_param(1))?);
-    call.transact(|tx| Ok(scim_keys::remove(tx, (&realm, &id), call.path_param(2), &call.caller).into_result()?)).await.map(drop)
+    call.transact(|tx| Ok(scim_keys::remove(tx, (&realm, &id), call.path_param(2), &call.caller).into_result()?))
+        .await
+        .map(drop)
 }
 
 pub(crate) async fn move_user(call: AdminCall<MoveUserRequest>) -> Result<(), Problem> {
@@ -178,7 +222,8 @@ pub(crate) async fn move_user(call: AdminCall<MoveUserRequest>) -> Result<(), Pr
     let to = (!to.eq_ignore_ascii_case(LOCAL)).then(|| parse_source_id(to)).transpose()?;
     let moved = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
-        let (id, to) = (user.load(call.authorize_read(tx, &realm)?)?.key.1, to.as_ref().map(|to| (to, external_id.as_str())));
+        let (id, to) =
+            (user.load(call.authorize_read(tx, &realm)?)?.key.1, to.as_ref().map(|to| (to, external_id.as_str())));
         Ok(woad_identity_sources::move_user(tx, &realm, id, to, &call.caller).into_result()?)
     });
     moved.await.map(drop)
@@ -195,9 +240,14 @@ pub(crate) struct LintGroupsResponse {
 }
 
 pub(crate) async fn lint(call: AdminCall) -> Result<Json<LintGroupsResponse>, Problem> {
-    let after = call.query_param("after").map(GroupId::parse).transpose().map_err(|_| bad_request("after must be a group's id"))?;
-    let found =
-        call.read(|view| Ok(woad_identity_sources::lint::check_groups(view, &call.load_realm(view)?.key, after, &call.caller)?));
+    let after = call
+        .query_param("after")
+        .map(GroupId::parse)
+        .transpose()
+        .map_err(|_| bad_request("after must be a group's id"))?;
+    let found = call.read(|view| {
+        Ok(woad_identity_sources::lint::check_groups(view, &call.load_realm(view)?.key, after, &call.caller)?)
+    });
     let (findings, next) = found.await?;
     Ok(Json(LintGroupsResponse { findings, next: next.map(|id| id.to_string()) }))
 }

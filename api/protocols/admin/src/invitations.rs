@@ -5,16 +5,16 @@ use raft_store_core::{AbortError, Freshness};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::invitation::CreateInvitationRequest;
-use woad_enrolment::invitation::{self, NewInvitation, ResolvedInvitation};
 use woad_enrolment::email::LinkRandomness;
+use woad_enrolment::invitation::{self, NewInvitation, ResolvedInvitation};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::{InvitationId, outbox};
 
-use crate::responses::CreatedResponse;
 use crate::call::{AdminCall, ClusterCall, not_found};
 use crate::groups::GroupRef;
+use crate::responses::CreatedResponse;
 
 /// An invitation that has not been accepted yet.
 #[derive(Serialize, JsonSchema)]
@@ -93,9 +93,14 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListInvitationsResponse
     Ok(Json(ListInvitationsResponse { invitations: load_views(&call, call.freshness()).await? }))
 }
 
-pub(crate) async fn invite(call: AdminCall<CreateInvitationRequest>) -> Result<CreatedResponse<InvitationView>, Problem> {
+pub(crate) async fn invite(
+    call: AdminCall<CreateInvitationRequest>,
+) -> Result<CreatedResponse<InvitationView>, Problem> {
     let CreateInvitationRequest { email, name, language, groups } = &call.body;
-    let (id, fresh) = (InvitationId::from_random(call.random_bytes()?), LinkRandomness::new(call.random_bytes()?, call.random_bytes()?));
+    let (id, fresh) = (
+        InvitationId::from_random(call.random_bytes()?),
+        LinkRandomness::new(call.random_bytes()?, call.random_bytes()?),
+    );
     let key = call.idempotency_key(call.realm_id()?.as_str())?;
     let result = call.transact(|tx| {
         create_once(tx, key.as_ref(), InvitationId::to_string, |tx| {

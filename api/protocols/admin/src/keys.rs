@@ -94,7 +94,8 @@ pub(crate) async fn import_keys(call: AdminCall<ImportKeysRequest>) -> Result<Js
     let invalid_keystore = |reason: String| bad_request(reason).with_kind("invalid-keystore");
     let new_keys = keys::read_keystore(&call.body.keystore.0).map_err(|error| invalid_keystore(error.to_string()))?;
     let signs = call.body.signs.as_deref().map(Kid::parse).transpose();
-    let (realm, signs) = (call.realm_id()?, signs.map_err(|_| invalid_keystore("signs is not a valid key ID".to_owned()))?);
+    let (realm, signs) =
+        (call.realm_id()?, signs.map_err(|_| invalid_keystore("signs is not a valid key ID".to_owned()))?);
     let imported = call.transact(|tx| {
         call.load_realm(tx)?;
         Ok(keys::import(tx, &realm, &new_keys, signs.as_ref(), &call.caller).into_result()?)

@@ -6,9 +6,11 @@
 //! object that the first request created. A client's secret and an administrator's link are omitted from such a
 //! response, because they are shown only once.
 
-mod responses;
 mod audit;
 mod audit_search;
+mod aup;
+#[cfg(test)]
+mod aup_test;
 mod authorization;
 mod backups;
 #[cfg(test)]
@@ -17,10 +19,11 @@ mod call;
 mod clients;
 mod cluster;
 mod configuration;
-mod expiry;
-mod failed_requests;
+mod email_templates;
 mod exchange_policies;
+mod expiry;
 mod explain_token;
+mod failed_requests;
 mod group_requests;
 #[cfg(test)]
 mod group_requests_test;
@@ -35,9 +38,9 @@ mod invitations;
 #[cfg(test)]
 mod invitations_test;
 mod keys;
-mod email_templates;
 mod lifecycle;
 mod log_level;
+mod node_query;
 mod operations;
 #[cfg(test)]
 mod operations_test;
@@ -45,24 +48,19 @@ mod operator;
 mod outbox;
 #[cfg(test)]
 mod outbox_test;
-#[cfg(test)]
-mod users_test;
-mod scope_policies;
-mod node_query;
 mod realms;
 #[cfg(test)]
 mod references_test;
 mod registrations;
 #[cfg(test)]
 mod registrations_test;
+mod responses;
 #[cfg(test)]
 mod restore_test;
 mod roles;
 #[cfg(test)]
 mod roles_test;
-mod aup;
-#[cfg(test)]
-mod aup_test;
+mod scope_policies;
 mod scopes;
 mod settings;
 #[cfg(test)]
@@ -73,26 +71,28 @@ mod stale_test;
 #[cfg(test)]
 mod testing;
 mod users;
+#[cfg(test)]
+mod users_test;
 mod voms;
 
 use std::sync::Arc;
 
 use axum::Router;
 use woad_admin_api::{
-    backup, client, cluster as of_cluster, erasure as of_erasure, exchange, group, group_request, identity_source, invitation,
-    email_template, lifecycle as of_lifecycle, outbox as of_outbox, scope_policy, realm, registration, role, aup as of_rules,
-    scope, settings as of_settings, user, voms as of_voms,
+    aup as of_rules, backup, client, cluster as of_cluster, email_template, erasure as of_erasure, exchange, group,
+    group_request, identity_source, invitation, lifecycle as of_lifecycle, outbox as of_outbox, realm, registration,
+    role, scope, scope_policy, settings as of_settings, user, voms as of_voms,
 };
-use woad_http::{Metrics, Routes, ErrorFormat, middleware};
+use woad_http::{ErrorFormat, Metrics, Routes, middleware};
 
 use operations::OperationRegistry;
 
-pub use backups::{BackupError, BackupStream, BackupService};
+pub use backups::{BackupError, BackupService, BackupStream};
 pub use cluster::support::{HostInfo, NodeSupportReport};
 pub use configuration::realm_routes;
 pub use lifecycle::{ClusterInitError, NodeLifecycle, RunningNode};
-pub use operator::{OperatorToken, InvalidOperatorTokenError};
 pub use node_query::NodeQuery;
+pub use operator::{InvalidOperatorTokenError, OperatorToken};
 pub use woad_admin_api::ShellVariable;
 pub use woad_admin_api::backup::BackupStatus;
 
@@ -120,7 +120,10 @@ pub fn routes() -> Routes<AdminState> {
         authorization::add_operations,
         configuration::add_operations,
     ];
-    operations.into_iter().fold(OperationRegistry::new(), |operations, add_operations| add_operations(operations)).into_routes()
+    operations
+        .into_iter()
+        .fold(OperationRegistry::new(), |operations, add_operations| add_operations(operations))
+        .into_routes()
 }
 
 fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {

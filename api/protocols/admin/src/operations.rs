@@ -8,9 +8,9 @@ use http::{Method, StatusCode};
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde_json::json;
-use woad_admin_api::{BodyRequirement, Endpoint, EmptyBody};
-use woad_http::operation::{OperationResponse, OperationSpec, OpenApiDocument};
-use woad_http::{Problem, RouteRequirement, Route, Routes, ErrorFormat};
+use woad_admin_api::{BodyRequirement, EmptyBody, Endpoint};
+use woad_http::operation::{OpenApiDocument, OperationResponse, OperationSpec};
+use woad_http::{ErrorFormat, Problem, Route, RouteRequirement, Routes};
 
 use crate::AdminState;
 use crate::call::{AdminCall, ClusterCall, NodeCall};
@@ -105,7 +105,9 @@ impl OperationRegistry {
 
     fn with_description<W, B: JsonSchema, A: OperationResponse>(mut self, endpoint: &Endpoint<W>) -> Self {
         let body = match endpoint.body {
-            BodyRequirement::Optional | BodyRequirement::Required => Some(("application/json", endpoint.body == BodyRequirement::Required)),
+            BodyRequirement::Optional | BodyRequirement::Required => {
+                Some(("application/json", endpoint.body == BodyRequirement::Required))
+            }
             BodyRequirement::None => None,
         };
         let method = Method::from_bytes(endpoint.method.name().as_bytes()).unwrap_or_default();

@@ -134,7 +134,10 @@ async fn a_template_gives_a_client_its_defaults() {
 async fn client_is_managed_from_creation_to_deletion() {
     let node = TestNode::with_realm().await;
     let created = node.post("/v1/realms/vo/clients", CLIENT).await;
-    assert_eq!((created.status.as_u16(), &created.headers["location"]), (201, &"/v1/realms/vo/clients/job".parse().unwrap()));
+    assert_eq!(
+        (created.status.as_u16(), &created.headers["location"]),
+        (201, &"/v1/realms/vo/clients/job".parse().unwrap())
+    );
     let secret = created.json()["client_secret"].as_str().unwrap().to_owned();
     assert_eq!(secret.len(), 86);
     let fetched = node.get("/v1/realms/vo/clients/job").await;
@@ -237,10 +240,13 @@ async fn idempotency_key_is_scoped_to_its_operator_and_realm() {
     let first = node.call("POST", path, &[("idempotency-key", "k")], body).await;
     let elsewhere = node.call("POST", "/v1/realms/b/clients", &[("idempotency-key", "k")], body).await;
     let other = post_with_operator_token(&node, path, "k", body).await;
-    let id = |response: &crate::testing::TestResponse| response.json()["client"]["client_id"].as_str().unwrap().to_owned();
+    let id =
+        |response: &crate::testing::TestResponse| response.json()["client"]["client_id"].as_str().unwrap().to_owned();
     for response in [&first, &elsewhere, &other] {
         assert_eq!(response.status, 201, "{}", response.text);
-        assert!(!response.headers.contains_key("idempotency-replayed") && response.json().get("client_secret").is_some());
+        assert!(
+            !response.headers.contains_key("idempotency-replayed") && response.json().get("client_secret").is_some()
+        );
     }
     assert!(id(&first) != id(&other) && id(&first) != id(&elsewhere));
     let again = post_with_operator_token(&node, path, "k", body).await;

@@ -11,11 +11,13 @@ use woad_admin_api::outbox::SendTestMessageRequest;
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::ids::MessageId;
-use woad_identity::outbox::{self, MessageContent, MessageKind, EmailContent, MessageKey, OutboxEntryView, MessageState, WebhookContent};
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::outbox::{
+    self, EmailContent, MessageContent, MessageKey, MessageKind, MessageState, OutboxEntryView, WebhookContent,
+};
+use woad_identity::step::{HandlerError, TransactionStep};
 
-use crate::responses::CreatedResponse;
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::responses::CreatedResponse;
 
 /// Maximum and default number of messages in a list.
 const MAX_PAGE: usize = 100;
@@ -114,7 +116,9 @@ pub(crate) struct OutboxMessageDetailsView {
 impl OutboxMessageDetailsView {
     fn from_entry(OutboxEntryView { message, content }: OutboxEntryView) -> Result<Self, AbortError> {
         let (email, webhook) = match content {
-            Some(MessageContent::Email(EmailContent { subject, text, html, .. })) => (Some(EmailContentView { subject, text, html }), None),
+            Some(MessageContent::Email(EmailContent { subject, text, html, .. })) => {
+                (Some(EmailContentView { subject, text, html }), None)
+            }
             Some(MessageContent::Webhook(WebhookContent { url, body, key })) => {
                 (None, Some(WebhookContentView { url, body, signed: !key.is_empty() }))
             }
@@ -148,7 +152,8 @@ fn find_message_key(read: &impl Read, id: MessageId) -> Result<MessageKey, Handl
 fn parse_webhook_key(secret: Option<&Secret>) -> Result<Vec<u8>, Problem> {
     let Some(Secret(text)) = secret else { return Ok(Vec::new()) };
     let key = text.trim().strip_prefix("whsec_").and_then(|text| BASE64_STANDARD.decode(text).ok());
-    let invalid_secret = || bad_request("secret must be whsec_ followed by 24 to 64 bytes in base64").with_kind("invalid-message");
+    let invalid_secret =
+        || bad_request("secret must be whsec_ followed by 24 to 64 bytes in base64").with_kind("invalid-message");
     key.filter(|key| WEBHOOK_KEY_LEN.contains(&key.len())).ok_or_else(invalid_secret)
 }
 
@@ -171,7 +176,9 @@ fn build_test_content(test: &SendTestMessageRequest) -> Result<MessageContent, P
     }
 }
 
-pub(crate) async fn send_test(call: AdminCall<SendTestMessageRequest>) -> Result<CreatedResponse<OutboxMessageView>, Problem> {
+pub(crate) async fn send_test(
+    call: AdminCall<SendTestMessageRequest>,
+) -> Result<CreatedResponse<OutboxMessageView>, Problem> {
     let (content, random) = (build_test_content(&call.body)?, call.random_bytes()?);
     let key = call.idempotency_key("")?;
     let result = call.transact(|tx| {
@@ -185,7 +192,8 @@ pub(crate) async fn send_test(call: AdminCall<SendTestMessageRequest>) -> Result
         CreateOutcome::Replayed(id) => (MessageId::parse(&id).map_err(|_| message_not_found())?, true),
     };
     let body = call.read_at(Freshness::AtLeast(result.revision), |view| {
-        let entry = outbox::load_entry(view, &find_message_key(view, id)?, &call.caller)?.ok_or_else(message_not_found)?;
+        let entry =
+            outbox::load_entry(view, &find_message_key(view, id)?, &call.caller)?.ok_or_else(message_not_found)?;
         Ok(OutboxMessageView::from_stored(&entry.message.key, &entry.message.row)?)
     });
     Ok(CreatedResponse { location: Some(format!("/v1/cluster/messages/{id}")), replayed, body: body.await? })
@@ -194,12 +202,20 @@ pub(crate) async fn send_test(call: AdminCall<SendTestMessageRequest>) -> Result
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListMessagesResponse>, Problem> {
     let kind = parse_kind(call.query_param("kind").unwrap_or(MessageKind::Mail.name()))?;
     let known = || MessageState::ALL.iter().map(|state| state.name()).collect::<Vec<_>>().join(", ");
-    let parse_state = |name| MessageState::by_name(name).ok_or_else(|| bad_request(format!("state must be one of {}", known())));
-    let states = call.query_param("state").map(parse_state).transpose()?.map_or_else(|| MessageState::ALL.to_vec(), |state| vec![state]);
+    let parse_state =
+        |name| MessageState::by_name(name).ok_or_else(|| bad_request(format!("state must be one of {}", known())));
+    let states = call
+        .query_param("state")
+        .map(parse_state)
+        .transpose()?
+        .map_or_else(|| MessageState::ALL.to_vec(), |state| vec![state]);
     let count = call.page_size(MAX_PAGE)?;
     let listed = call.read(|view| {
         let found = outbox::list(view, kind, &states, count, &call.caller)?;
-        Ok(found.iter().map(|stored| OutboxMessageView::from_stored(&stored.key, &stored.row)).collect::<Result<_, _>>()?)
+        Ok(found
+            .iter()
+            .map(|stored| OutboxMessageView::from_stored(&stored.key, &stored.row))
+            .collect::<Result<_, _>>()?)
     });
     Ok(Json(ListMessagesResponse { messages: listed.await? }))
 }

@@ -13,7 +13,10 @@ async fn operators_test_read_and_drop_messages() {
     assert_eq!(created.status, 201, "{}", created.text);
     let created = created.json();
     let id = created["id"].as_str().unwrap();
-    assert_eq!((&created["state"], &created["realm"], &created["attempts"]), (&json!("waiting"), &json!(null), &json!(0)));
+    assert_eq!(
+        (&created["state"], &created["realm"], &created["attempts"]),
+        (&json!("waiting"), &json!(null), &json!(0))
+    );
     let fetched = node.get(&format!("{PATH}/{id}")).await.json();
     assert!(fetched["mail"]["text"].as_str().unwrap().starts_with("An operator of Woad"), "{fetched}");
     assert_eq!(node.get(PATH).await.json()["messages"], json!([created]));

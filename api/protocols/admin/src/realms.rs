@@ -16,9 +16,9 @@ use woad_identity::realm::{self, HostName, Issuer, NewRealm, RealmPatch, Realms,
 use woad_identity::references::with_group_names;
 use woad_identity::step::TransactionStep;
 
-use crate::responses::CreatedResponse;
 use crate::call::{AdminCall, ClusterCall, bad_request, realm_not_found};
 use crate::keys::generate_keys;
+use crate::responses::CreatedResponse;
 
 /// A realm.
 #[derive(Serialize, JsonSchema)]
@@ -72,10 +72,15 @@ fn parse_new_realm(body: &CreateRealmRequest<SettingsPatch>) -> Result<NewRealm,
 }
 
 async fn load_view(call: &ClusterCall, id: &RealmId, freshness: Freshness) -> Result<RealmView, Problem> {
-    call.read_at(freshness, |view| Ok(RealmView::from_stored(view, &realm::get(view, id)?.ok_or_else(realm_not_found)?)?)).await
+    call.read_at(freshness, |view| {
+        Ok(RealmView::from_stored(view, &realm::get(view, id)?.ok_or_else(realm_not_found)?)?)
+    })
+    .await
 }
 
-pub(crate) async fn create(call: AdminCall<CreateRealmRequest<SettingsPatch>>) -> Result<CreatedResponse<RealmView>, Problem> {
+pub(crate) async fn create(
+    call: AdminCall<CreateRealmRequest<SettingsPatch>>,
+) -> Result<CreatedResponse<RealmView>, Problem> {
     let new = parse_new_realm(&call.body)?;
     let key = call.idempotency_key("")?;
     let keys = generate_keys(&call, &SigningAlg::REQUIRED).await?;

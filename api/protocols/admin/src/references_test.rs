@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Keyspace, ClusterLevel, Table as _, TableId, layout};
+use raft_store_core::{ClusterLevel, Keyspace, Table as _, TableId, layout};
 use woad_identity::references::{TargetKind, migrate_step, on_delete};
 use woad_identity::{GroupId, RealmId, group, policy_set, voms};
 
@@ -79,7 +79,7 @@ const TO_SOURCES: &str = r#"
 PUT /organisations?group=staff {"name":"Zoo","identity_manager":"zebra"} | /organisations zebra | removed
 PATCH /identity-managers/uni {"untested":true,"settings":{"move_from":"zebra"}} | /identity-managers/uni zebra | removed
 POST /identity-managers/zebra/scim-keys | /identity-managers/zebra used_ms | removed
-PUT /users/name:ann/identity-manager {"to":"zebra"} | /identity-managers/zebra/people ann | belong to it
+PUT /users/name:ann/identity-manager {"to":"zebra"} | /identity-managers/zebra/people ann | still belong to this identity source
 "#;
 
 /// The requests for one kind of target. Clients, roles and identity sources cannot be renamed.
@@ -110,8 +110,9 @@ impl TestNode {
 
     fn rows(&self) -> RowSet {
         let all = self.store.kv().dump().into_iter();
-        let rows =
-            all.filter(|(space, key, _)| *space == Keyspace::State && layout::KeyKind::from_key(key) == Some(layout::KeyKind::Row));
+        let rows = all.filter(|(space, key, _)| {
+            *space == Keyspace::State && layout::KeyKind::from_key(key) == Some(layout::KeyKind::Row)
+        });
         rows.map(|(_, key, value)| (key, value)).collect()
     }
 
@@ -193,7 +194,8 @@ async fn check_references(target: &TargetRequests, table: &str) {
             policy_set::PolicyVersions::ID,
         ];
         assert!(
-            target.name_field.is_none() || node.find_tables_containing(&before, &[b"zebra"]).is_subset(&with_names.into()),
+            target.name_field.is_none()
+                || node.find_tables_containing(&before, &[b"zebra"]).is_subset(&with_names.into()),
             "{requests} stores a name"
         );
         node.check_rename(target, &probe.replace("$ID", &id), effect).await;
@@ -233,7 +235,11 @@ async fn references_to_users() {
 async fn references_to_clients() {
     let create = r#"POST /clients {"client_id":"zebra","client":{"client_name":"Z","grant_types":["client_credentials"],"scope":"openid"}}
 PUT /application-roles?role=zebra/admin {}"#;
-    check_references(&TargetRequests { kind: TargetKind::Client, create, path: "/clients/zebra", name_field: None }, TO_CLIENTS).await;
+    check_references(
+        &TargetRequests { kind: TargetKind::Client, create, path: "/clients/zebra", name_field: None },
+        TO_CLIENTS,
+    )
+    .await;
 }
 
 #[tokio::test]
@@ -245,21 +251,27 @@ async fn references_to_roles() {
 #[tokio::test]
 async fn references_to_scopes() {
     let create = r#"POST /scopes {"scope":"zebra"}"#;
-    check_references(&TargetRequests { kind: TargetKind::Scope, create, path: "/scopes/~zebra", name_field: None }, TO_SCOPES).await;
+    check_references(
+        &TargetRequests { kind: TargetKind::Scope, create, path: "/scopes/~zebra", name_field: None },
+        TO_SCOPES,
+    )
+    .await;
 }
 
 #[tokio::test]
 async fn references_to_identity_sources() {
     let (create, path) = (r#"POST /identity-managers {"id":"zebra","preset":"scim"}"#, "/identity-managers/zebra");
-    check_references(&TargetRequests { kind: TargetKind::IdentitySource, create, path, name_field: None }, TO_SOURCES).await;
+    check_references(&TargetRequests { kind: TargetKind::IdentitySource, create, path, name_field: None }, TO_SOURCES)
+        .await;
 }
 
 #[tokio::test]
 async fn names_from_before_the_upgrade_are_bound_by_the_migration_or_by_the_first_rename() {
     let (base, realm) = (TestNode::with_target(&GROUP).await, RealmId::parse("vo").unwrap());
     let (before, id) = (base.rows(), base.target_id(&GROUP).await);
-    let has_id =
-        |node: &TestNode| !node.find_tables_containing(&before, &[id.as_bytes(), &GroupId::parse(&id).unwrap().0]).is_empty();
+    let has_id = |node: &TestNode| {
+        !node.find_tables_containing(&before, &[id.as_bytes(), &GroupId::parse(&id).unwrap().0]).is_empty()
+    };
     for [request, probe, effect] in parse_cases(TO_GROUPS).filter(|case| case[2].ends_with(')')) {
         let node = base.fork(None).await;
         node.store.set_level(ClusterLevel::RELEASE_0_3);

@@ -6,14 +6,18 @@ use axum::Json;
 use raft_store_core::{Freshness, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::registration::{ApproveRegistrationRequest, OfferAccountRequest, RejectRegistrationRequest, ResendRegistrationRequest};
+use woad_admin_api::registration::{
+    ApproveRegistrationRequest, OfferAccountRequest, RejectRegistrationRequest, ResendRegistrationRequest,
+};
 use woad_enrolment::email::LinkRandomness;
-use woad_enrolment::registration::{self, RegistrationDecision, RegistrationNotFoundError, decide, offer_merge, resend, find_duplicates};
+use woad_enrolment::registration::{
+    self, RegistrationDecision, RegistrationNotFoundError, decide, find_duplicates, offer_merge,
+};
 use woad_http::Problem;
-use woad_identity::outbox::{OutboxMessage, MessageState};
+use woad_identity::outbox::{MessageState, OutboxMessage};
 use woad_identity::realm::Realms;
 use woad_identity::registration::{RegistrationRequests, RequestStatus, get};
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::text::fold;
 use woad_identity::{DomainError, RequestId};
 
@@ -83,7 +87,10 @@ pub(crate) struct ListRegistrationsResponse {
     registrations: Vec<RegistrationRequestView>,
 }
 
-fn build_view(view: &View<'_>, request: StoredRecord<RegistrationRequests>) -> Result<RegistrationRequestView, HandlerError<Problem>> {
+fn build_view(
+    view: &View<'_>,
+    request: StoredRecord<RegistrationRequests>,
+) -> Result<RegistrationRequestView, HandlerError<Problem>> {
     let details = registration::build_view(view, request)?;
     let (id, row) = (details.request.key.1, details.request.row);
     let message = details.last_email.as_ref().map(OutboxMessage::state).transpose()?;
@@ -126,14 +133,18 @@ fn find_request(
     }
     let name = fold::word(name);
     let mut found = registration::list(view, realm, &RequestStatus::ALL, &call.caller)?;
-    found.retain(|candidate| fold::user_name(&candidate.row.user_name) == name || fold::email(&candidate.row.email) == name);
+    found.retain(|candidate| {
+        fold::user_name(&candidate.row.user_name) == name || fold::email(&candidate.row.email) == name
+    });
     if found.iter().any(|candidate| candidate.row.status().is_ok_and(RequestStatus::is_open)) {
         found.retain(|candidate| candidate.row.status().is_ok_and(RequestStatus::is_open));
     }
     match <[_; 1]>::try_from(found) {
         Ok([candidate]) => Ok(candidate),
         Err(others) if others.is_empty() => Err(registration_not_found().into()),
-        Err(_) => Err(bad_request("several registrations have this user name or email address: specify one by its ID").into()),
+        Err(_) => {
+            Err(bad_request("several registrations have this user name or email address: specify one by its ID").into())
+        }
     }
 }
 
@@ -185,22 +196,39 @@ async fn change_and_show(
     details.await.map(Json)
 }
 
-pub(crate) async fn approve(call: AdminCall<ApproveRegistrationRequest>) -> Result<Json<RegistrationRequestView>, Problem> {
+pub(crate) async fn approve(
+    call: AdminCall<ApproveRegistrationRequest>,
+) -> Result<Json<RegistrationRequestView>, Problem> {
     let decision = RegistrationDecision::Approve { labels: to_record_parts(&call.body.labels) };
-    change_and_show(&call, |tx, realm, id, fresh| Ok(decide(tx, realm, id, &decision, fresh, &call.caller).into_result()?)).await
+    change_and_show(&call, |tx, realm, id, fresh| {
+        Ok(decide(tx, realm, id, &decision, fresh, &call.caller).into_result()?)
+    })
+    .await
 }
 
-pub(crate) async fn reject(call: AdminCall<RejectRegistrationRequest>) -> Result<Json<RegistrationRequestView>, Problem> {
+pub(crate) async fn reject(
+    call: AdminCall<RejectRegistrationRequest>,
+) -> Result<Json<RegistrationRequestView>, Problem> {
     let decision = RegistrationDecision::Reject { reason: call.body.reason.clone(), notify: !call.body.silent };
-    change_and_show(&call, |tx, realm, id, fresh| Ok(decide(tx, realm, id, &decision, fresh, &call.caller).into_result()?)).await
+    change_and_show(&call, |tx, realm, id, fresh| {
+        Ok(decide(tx, realm, id, &decision, fresh, &call.caller).into_result()?)
+    })
+    .await
 }
 
-pub(crate) async fn resend(call: AdminCall<ResendRegistrationRequest>) -> Result<Json<RegistrationRequestView>, Problem> {
+pub(crate) async fn resend(
+    call: AdminCall<ResendRegistrationRequest>,
+) -> Result<Json<RegistrationRequestView>, Problem> {
     let corrected = call.body.email.as_deref();
-    change_and_show(&call, |tx, realm, id, fresh| Ok(resend(tx, realm, id, corrected, fresh, &call.caller).into_result()?)).await
+    change_and_show(&call, |tx, realm, id, fresh| {
+        Ok(registration::resend(tx, realm, id, corrected, fresh, &call.caller).into_result()?)
+    })
+    .await
 }
 
-pub(crate) async fn offer_account(call: AdminCall<OfferAccountRequest>) -> Result<Json<RegistrationRequestView>, Problem> {
+pub(crate) async fn offer_account(
+    call: AdminCall<OfferAccountRequest>,
+) -> Result<Json<RegistrationRequestView>, Problem> {
     let member = UserRef::parse_lenient(&call.body.user);
     change_and_show(&call, |tx, realm, id, fresh| {
         let member = member.load(call.authorize_read(tx, &realm.key)?)?.key.1;

@@ -8,8 +8,8 @@ use woad_admin_api::role::GrantRoleRequest;
 use woad_http::{Problem, UnavailableError};
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::RealmLists;
-use woad_identity::role::{self, EffectiveRole, RoleHolder, Role};
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::role::{self, EffectiveRole, Role, RoleHolder};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::user::Authority;
 use woad_identity::{GroupId, UserId};
 
@@ -47,7 +47,11 @@ struct RoleAssignmentView {
 }
 
 impl RoleAssignmentView {
-    fn new(access: ReadAccess<'_, impl Read>, assignment: EffectiveRole, user: Option<UserId>) -> Result<Self, AbortError> {
+    fn new(
+        access: ReadAccess<'_, impl Read>,
+        assignment: EffectiveRole,
+        user: Option<UserId>,
+    ) -> Result<Self, AbortError> {
         let name = |group: Option<GroupId>| group.map_or(Ok(None), |group| access.full_name(group));
         let managed_group = assignment.role.group();
         Ok(Self {
@@ -71,19 +75,32 @@ pub(crate) struct ListRoleAssignmentsResponse {
 }
 
 /// Lists the roles of a group, or those of a user including roles held through a group.
-fn list_holder_roles(access: ReadAccess<'_, impl Read>, holder: RoleHolder) -> Result<ListRoleAssignmentsResponse, AbortError> {
+fn list_holder_roles(
+    access: ReadAccess<'_, impl Read>,
+    holder: RoleHolder,
+) -> Result<ListRoleAssignmentsResponse, AbortError> {
     let (assignment, user) = match holder {
-        RoleHolder::User(id) => (access.user(id)?.map_or_else(|| Ok(Vec::new()), |user| access.user_roles(&user))?, Some(id)),
+        RoleHolder::User(id) => {
+            (access.user(id)?.map_or_else(|| Ok(Vec::new()), |user| access.user_roles(&user))?, Some(id))
+        }
         RoleHolder::Group(id) => {
             let via_group = |assignment: EffectiveRole| EffectiveRole { via_group: Some(id), ..assignment };
             (access.group_roles(id)?.into_iter().map(via_group).collect(), None)
         }
     };
-    Ok(ListRoleAssignmentsResponse { roles: assignment.into_iter().map(|assignment| RoleAssignmentView::new(access, assignment, user)).collect::<Result<_, _>>()? })
+    Ok(ListRoleAssignmentsResponse {
+        roles: assignment
+            .into_iter()
+            .map(|assignment| RoleAssignmentView::new(access, assignment, user))
+            .collect::<Result<_, _>>()?,
+    })
 }
 
 /// Lists every role granted to a user or a group. Returns `None` if there are more than [`MAX_LISTED`].
-fn list_realm_roles(access: ReadAccess<'_, View<'_>>, lists: &RealmLists) -> Result<Option<ListRoleAssignmentsResponse>, AbortError> {
+fn list_realm_roles(
+    access: ReadAccess<'_, View<'_>>,
+    lists: &RealmLists,
+) -> Result<Option<ListRoleAssignmentsResponse>, AbortError> {
     let permanent = |role| EffectiveRole { role, ends_ms: 0, via_group: None };
     let mut all: Vec<(EffectiveRole, Option<UserId>)> = Vec::new();
     for (authority, role) in [(Authority::Administrator, Role::Administrator), (Authority::Reader, Role::Reader)] {
@@ -113,7 +130,10 @@ fn list_realm_roles(access: ReadAccess<'_, View<'_>>, lists: &RealmLists) -> Res
     if all.len() > MAX_LISTED {
         return Ok(None);
     }
-    let roles = all.into_iter().map(|(assignment, user)| RoleAssignmentView::new(access, assignment, user)).collect::<Result<_, _>>()?;
+    let roles = all
+        .into_iter()
+        .map(|(assignment, user)| RoleAssignmentView::new(access, assignment, user))
+        .collect::<Result<_, _>>()?;
     Ok(Some(ListRoleAssignmentsResponse { roles }))
 }
 
@@ -122,7 +142,11 @@ fn invalid_role(detail: impl Into<String>) -> Problem {
 }
 
 /// Resolves the user or group that a request specifies.
-fn resolve_holder(access: ReadAccess<'_, impl Read>, user: Option<&str>, group: Option<&str>) -> Result<RoleHolder, HandlerError<Problem>> {
+fn resolve_holder(
+    access: ReadAccess<'_, impl Read>,
+    user: Option<&str>,
+    group: Option<&str>,
+) -> Result<RoleHolder, HandlerError<Problem>> {
     Ok(match (user, group) {
         (Some(user), None) => RoleHolder::User(UserRef::parse_lenient(user).load(access)?.key.1),
         (None, Some(group)) => RoleHolder::Group(GroupRef::parse_lenient(group).load(access)?.key.1),
@@ -131,8 +155,13 @@ fn resolve_holder(access: ReadAccess<'_, impl Read>, user: Option<&str>, group: 
 }
 
 /// Resolves the role that a request specifies. `managed_group` is the managed group, for the manager role.
-fn resolve_role(access: ReadAccess<'_, impl Read>, role: &str, managed_group: Option<&str>) -> Result<Role, HandlerError<Problem>> {
-    let managed_group = managed_group.map(|group| GroupRef::parse_lenient(group).load(access)).transpose()?.map(|group| group.key.1);
+fn resolve_role(
+    access: ReadAccess<'_, impl Read>,
+    role: &str,
+    managed_group: Option<&str>,
+) -> Result<Role, HandlerError<Problem>> {
+    let managed_group =
+        managed_group.map(|group| GroupRef::parse_lenient(group).load(access)).transpose()?.map(|group| group.key.1);
     Ok(Role::from_name(role, managed_group).map_err(|unknown| invalid_role(unknown.to_string()))?)
 }
 
@@ -152,7 +181,13 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRoleAssignmentsResp
 async fn list_all(call: &ClusterCall) -> Result<ListRoleAssignmentsResponse, Problem> {
     let realm = call.read(|view| call.load_realm(view)).await?.key;
     let (services, authorization) = (&call.running.services, (&realm, &call.caller, Permission::ReadRealm));
-    let all = services.listings.view_complete_at(&services.store, &call.request, authorization, call.freshness(), list_realm_roles);
+    let all = services.listings.view_complete_at(
+        &services.store,
+        &call.request,
+        authorization,
+        call.freshness(),
+        list_realm_roles,
+    );
     let all = all.await.map_err(Problem::from)?.ok_or(UnavailableError::STARTING)?.value;
     all.ok_or_else(|| bad_request(format!("There are more than {MAX_LISTED} roles: specify a user or a group")))
 }

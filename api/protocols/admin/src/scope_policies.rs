@@ -4,16 +4,16 @@ use axum::Json;
 use raft_store_core::{AbortError, Freshness, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::scope_policy::{ScopePolicyRequest, SHOW};
+use woad_admin_api::scope_policy::{SHOW, ScopePolicyRequest};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::ReadAccess;
 use woad_identity::policy::{self, MatchingPolicy, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 
-use crate::responses::CreatedResponse;
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::groups::GroupRef;
+use crate::responses::CreatedResponse;
 use crate::users::UserRef;
 
 const PARENTS_OPEN_WARNING: &str = "a token for a parent directory still opens the denied path; set block_parents \
@@ -73,7 +73,10 @@ fn parse_id(call: &ClusterCall) -> Result<PolicyId, Problem> {
 }
 
 /// Parses a policy's rule and matching mode, and resolves the user or group that it refers to.
-pub(crate) fn parse_fields(policy: &ScopePolicyRequest, access: ReadAccess<'_, impl Read>) -> Result<PolicyFields, HandlerError<Problem>> {
+pub(crate) fn parse_fields(
+    policy: &ScopePolicyRequest,
+    access: ReadAccess<'_, impl Read>,
+) -> Result<PolicyFields, HandlerError<Problem>> {
     let bad = |detail: &str| bad_request(detail).with_kind("invalid-policy");
     let selector = match (&policy.user, &policy.group) {
         (None, None) => UserSelector::AllUsers,
@@ -84,7 +87,8 @@ pub(crate) fn parse_fields(policy: &ScopePolicyRequest, access: ReadAccess<'_, i
     Ok(PolicyFields {
         description: policy.description.clone(),
         rule: PolicyRule::from_name(&policy.rule).ok_or_else(|| bad("rule must be PERMIT or DENY"))?,
-        matching: MatchingPolicy::from_name(&policy.matching).ok_or_else(|| bad("matching must be EQ, PATH or REGEXP"))?,
+        matching: MatchingPolicy::from_name(&policy.matching)
+            .ok_or_else(|| bad("matching must be EQ, PATH or REGEXP"))?,
         selector,
         attribute: policy.attribute.as_deref().map(PolicyFields::parse_attribute_condition),
         scopes: policy.scopes.clone(),
@@ -129,7 +133,12 @@ pub(crate) struct ListScopePoliciesResponse {
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListScopePoliciesResponse>, Problem> {
     let all = call.read(|view| {
         let realm = call.load_realm(view)?.key;
-        Ok(call.authorize_read(view, &realm)?.policies()?.iter().map(ScopePolicyView::from_stored).collect::<Result<_, _>>()?)
+        Ok(call
+            .authorize_read(view, &realm)?
+            .policies()?
+            .iter()
+            .map(ScopePolicyView::from_stored)
+            .collect::<Result<_, _>>()?)
     });
     Ok(Json(ListScopePoliciesResponse { scope_policies: all.await? }))
 }

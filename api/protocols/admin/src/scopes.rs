@@ -10,8 +10,8 @@ use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::realm_scope::{self, NewRealmScope, RealmScopeId, RealmScopes};
 use woad_identity::step::TransactionStep;
 
-use crate::responses::CreatedResponse;
 use crate::call::{AdminCall, ClusterCall, not_found};
+use crate::responses::CreatedResponse;
 
 /// A custom scope.
 #[derive(Serialize, JsonSchema)]

@@ -30,7 +30,8 @@ pub(crate) struct ClusterSettingsView {
 
 impl ClusterSettingsView {
     fn load(view: &View<'_>) -> Result<Self, AbortError> {
-        let (row, revision) = settings::load_latest_version(view)?.map(|stored| (stored.row, stored.revision.0)).unwrap_or_default();
+        let (row, revision) =
+            settings::load_latest_version(view)?.map(|stored| (stored.row, stored.revision.0)).unwrap_or_default();
         Ok(Self {
             version: row.version,
             changed_ms: (row.version > 0).then_some(row.changed_ms),
@@ -92,7 +93,8 @@ pub(crate) async fn show_history(call: AdminCall) -> Result<Json<SettingsHistory
     let history = call.read(|view| {
         let versions = settings::list_versions(view)?;
         let before = versions.iter().skip(1).map(Some).chain([None]);
-        let views = versions.iter().zip(before).map(|(version, before)| SettingsVersionView::from_version(version, before));
+        let views =
+            versions.iter().zip(before).map(|(version, before)| SettingsVersionView::from_version(version, before));
         let revision = settings::load_latest_version(view)?.map_or(0, |stored| stored.revision.0);
         Ok(SettingsHistoryView { versions: views.collect::<Result<_, _>>()?, revision })
     });
@@ -136,12 +138,18 @@ fn apply_update(change: &UpdateSettingsRequest, settings: &mut ClusterSettings) 
             let defaults = BackupSchedule::with_defaults();
             let backup = settings.backup.get_or_insert_with(BackupSchedule::with_defaults);
             set_if_present(&mut backup.to, given.to.clone());
-            set_if_present(&mut backup.every_seconds, given.every_seconds.map(|value| value.unwrap_or(defaults.every_seconds)));
+            set_if_present(
+                &mut backup.every_seconds,
+                given.every_seconds.map(|value| value.unwrap_or(defaults.every_seconds)),
+            );
             set_if_present(&mut backup.keep, given.keep.map(|value| value.unwrap_or(defaults.keep)));
             set_if_present(&mut backup.keep_for_seconds, given.keep_for_seconds);
             let ship_log = given.ship_log_seconds.map(|value| value.unwrap_or(defaults.ship_log_seconds));
             set_if_present(&mut backup.ship_log_seconds, ship_log);
-            set_if_present(&mut backup.log_cap_bytes, given.log_cap_bytes.map(|value| value.unwrap_or(defaults.log_cap_bytes)));
+            set_if_present(
+                &mut backup.log_cap_bytes,
+                given.log_cap_bytes.map(|value| value.unwrap_or(defaults.log_cap_bytes)),
+            );
             set_if_present(&mut backup.recipients, given.recipients.clone().map(Option::unwrap_or_default));
             set_if_present(&mut backup.credentials_file, given.credentials_file.clone().map(Option::unwrap_or_default));
             set_if_present(&mut backup.drill_every_seconds, given.drill_every_seconds);

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::{TestResponse, TestNode};
+use crate::testing::{TestNode, TestResponse};
 
 const PATH: &str = "/v1/cluster/settings";
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
-use raft_store_core::{StoreResponse, Freshness, StoreRequest, Store, StoreError};
+use raft_store_core::{Freshness, Store, StoreError, StoreRequest, StoreResponse};
 
 use crate::testing::TestNode;
 
@@ -14,7 +14,11 @@ use crate::testing::TestNode;
 struct PartitionedBackend(Arc<MemoryStore>);
 
 impl Backend for PartitionedBackend {
-    fn transact<'a>(&'a self, _: &'a StoreRequest, _: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+    fn transact<'a>(
+        &'a self,
+        _: &'a StoreRequest,
+        _: &'a mut TxFn<'_>,
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         Box::pin(ready(Err(StoreError::Stopped)))
     }
 
@@ -37,7 +41,10 @@ async fn stale_reads_show_users_with_an_age_header_but_no_sessions() {
     let node = TestNode::with_realm().await;
     assert_eq!(node.post("/v1/realms/vo/users", r#"{"user_name":"alice"}"#).await.status, 201);
     assert_eq!(node.post("/v1/realms/vo/groups", r#"{"full_name":"atlas"}"#).await.status, 201);
-    let alone = TestNode::with_store(&Store::new(Arc::new(PartitionedBackend(Arc::clone(&node.store)))), Arc::clone(&node.store));
+    let alone = TestNode::with_store(
+        &Store::new(Arc::new(PartitionedBackend(Arc::clone(&node.store)))),
+        Arc::clone(&node.store),
+    );
     assert_eq!(alone.post("/v1/cluster/init", "").await.status, 201);
 
     for path in ["users/name:alice", "users?sort=user-name", "groups", "groups/name:atlas", "clients", "scope-policies"]

@@ -10,7 +10,9 @@ use http::{HeaderMap, Request, StatusCode};
 use http_body_util::BodyExt;
 use parking_lot::Mutex;
 use prometheus::Registry;
-use raft_store_core::cluster::{ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken, MemberStatus, JoinOptions, TrustStatus};
+use raft_store_core::cluster::{
+    ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken, JoinOptions, MemberStatus, TrustStatus,
+};
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::BoxFuture;
 use raft_store_core::{ClusterLevel, NodeId, Store, Timestamp};
@@ -117,7 +119,10 @@ impl ClusterControl for FakeCluster {
         Box::pin(async { Ok(vec![NodeId(2)]) })
     }
 
-    fn confirm_custody<'a>(&'a self, _: &'a raft_store_core::StoreRequest) -> BoxFuture<'a, Result<bool, ClusterError>> {
+    fn confirm_custody<'a>(
+        &'a self,
+        _: &'a raft_store_core::StoreRequest,
+    ) -> BoxFuture<'a, Result<bool, ClusterError>> {
         Box::pin(async { Ok(true) })
     }
 

@@ -221,7 +221,11 @@ async fn user_states_are_set() {
     assert_eq!(wrong.problem(), (404, "no-such-authority".to_owned()));
     assert_eq!(node.get(&at("/sessions")).await.json(), json!({"sessions": []}));
     assert_eq!(node.call("DELETE", &at("/sessions"), &[], "").await.json(), json!({"ended": 0}));
-    assert_eq!(list_event_names(&node, 0).await.last().unwrap(), "user.end_access", "without a session too: tokens end");
+    assert_eq!(
+        list_event_names(&node, 0).await.last().unwrap(),
+        "user.end_access",
+        "without a session too: tokens end"
+    );
     let none = node.call("DELETE", &at("/sessions/AAAAAAAAAAAAAAAA"), &[], "").await;
     assert_eq!(none.problem(), (404, "no-such-session".to_owned()));
     assert_eq!(node.call("DELETE", &at(""), &[], "").await.status, 204);

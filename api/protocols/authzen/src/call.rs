@@ -8,7 +8,8 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use woad_authorization::policy::DecisionClient;
 use woad_http::{
-    TokenLocation, BearerCall, BodyError, IncomingRequest, Problem, Rejection, RouteRequirement, RequirementKind, Services, ErrorFormat, json,
+    BearerCall, BodyError, ErrorFormat, IncomingRequest, Problem, Rejection, RequirementKind, RouteRequirement,
+    Services, TokenLocation, json,
 };
 
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
@@ -72,7 +73,11 @@ impl<B: DeserializeOwned + Send> RouteRequirement<Services> for AccessCall<B> {
     const KIND: RequirementKind = RequirementKind::AccessToken;
 
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let echo = RequestIdEcho(incoming.parts.headers.get(REQUEST_ID).filter(|id| id.len() <= MAX_REQUEST_ID_BYTES).cloned());
-        extract(services, incoming, echo.clone()).await.map_err(|rejection| echo.apply(rejection.into_response()).into())
+        let echo = RequestIdEcho(
+            incoming.parts.headers.get(REQUEST_ID).filter(|id| id.len() <= MAX_REQUEST_ID_BYTES).cloned(),
+        );
+        extract(services, incoming, echo.clone())
+            .await
+            .map_err(|rejection| echo.apply(rejection.into_response()).into())
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::RwLock;
-use raft_store_core::{AbortError, Freshness, StoreRequest, Revision, View};
+use raft_store_core::{AbortError, Freshness, Revision, StoreRequest, View};
 use woad_authorization::policy::{DecisionClient, PolicyEngine};
 use woad_http::{Problem, Services, UnavailableError};
 use woad_identity::{ClientId, RealmId};
@@ -27,7 +27,11 @@ struct EngineCache {
 
 impl EngineCache {
     fn get(&self, requester: &DecisionClient, revision: Revision) -> Option<Arc<PolicyEngine>> {
-        self.entries.read().get(requester.key()).filter(|(cached_revision, _)| *cached_revision == revision).map(|(_, engine)| Arc::clone(engine))
+        self.entries
+            .read()
+            .get(requester.key())
+            .filter(|(cached_revision, _)| *cached_revision == revision)
+            .map(|(_, engine)| Arc::clone(engine))
     }
 
     async fn compile(self: Arc<Self>, services: Services, requester: DecisionClient) -> Result<(), Problem> {
@@ -41,7 +45,8 @@ impl EngineCache {
         else {
             return Ok(());
         };
-        let compiled = tokio::task::spawn_blocking(move || files.compile()).await.map_err(|_| UnavailableError::TEMPORARY)?;
+        let compiled =
+            tokio::task::spawn_blocking(move || files.compile()).await.map_err(|_| UnavailableError::TEMPORARY)?;
         // The policies were validated when they were saved, but possibly by another Cedar release.
         let engine = compiled.map_err(|error| {
             Problem::new(http::StatusCode::SERVICE_UNAVAILABLE, format!("The policies must be saved again. {error}"))
@@ -69,7 +74,9 @@ pub(crate) async fn with_engine<T: Send>(
         let lookup = services.store.view(retry.as_ref().unwrap_or(request), Freshness::Local, |view| {
             match requester.policy_revision(view)? {
                 None => Ok(Some(None)),
-                Some(revision) => engines.get(requester, revision).map(|engine| read(view, &engine).map(Some)).transpose(),
+                Some(revision) => {
+                    engines.get(requester, revision).map(|engine| read(view, &engine).map(Some)).transpose()
+                }
             }
         });
         if let Some(result) = lookup.await?.value {

@@ -3,7 +3,7 @@
 use axum::response::Response;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use woad_authorization::policy::{DecisionClient, AccessDenial, EvaluationRequest, DenialReason, PolicyResource};
+use woad_authorization::policy::{AccessDenial, DecisionClient, DenialReason, EvaluationRequest, PolicyResource};
 use woad_http::{Problem, Services};
 
 use crate::call::{AccessCall, bad_request};
@@ -63,7 +63,9 @@ async fn evaluate_all(
     all: impl Iterator<Item = PartialEvaluation>,
     semantic: EvaluationSemantic,
 ) -> Result<Vec<Value>, Problem> {
-    let validate = |parts: PartialEvaluation| parts.into_complete().and_then(|(subject, evaluation)| Ok((subject.into_user_id()?, evaluation)));
+    let validate = |parts: PartialEvaluation| {
+        parts.into_complete().and_then(|(subject, evaluation)| Ok((subject.into_user_id()?, evaluation)))
+    };
     let evaluations: Vec<(Option<String>, EvaluationRequest)> = all.map(validate).collect::<Result<_, _>>()?;
     let outcome = with_engine(services, (requester, request), |view, engine| {
         let mut decisions = Vec::new();
@@ -81,21 +83,27 @@ async fn evaluate_all(
         Ok(decisions)
     });
     // Anyone may register a client, so a client without policies must learn nothing, not even which users exist.
-    let deny_all = || vec![Err(DenialReason::NoPolicies.into()); if semantic.stops_at(false) { 1 } else { evaluations.len() }];
+    let deny_all =
+        || vec![Err(DenialReason::NoPolicies.into()); if semantic.stops_at(false) { 1 } else { evaluations.len() }];
     Ok(outcome.await?.unwrap_or_else(deny_all).into_iter().map(|outcome| decision_json(outcome, contact)).collect())
 }
 
 pub(crate) async fn evaluate(services: Services, call: AccessCall<PartialEvaluation>) -> Response {
-    let decisions =
-        evaluate_all(&services, (&call.requester, &call.request, &call.contact), [call.body].into_iter(), EvaluationSemantic::ExecuteAll)
-            .await;
+    let decisions = evaluate_all(
+        &services,
+        (&call.requester, &call.request, &call.contact),
+        [call.body].into_iter(),
+        EvaluationSemantic::ExecuteAll,
+    )
+    .await;
     call.echo.respond(decisions.map(|mut decisions| decisions.pop().unwrap_or_default()))
 }
 
 pub(crate) async fn evaluate_batch(services: Services, call: AccessCall<EvaluateBatchRequest>) -> Response {
     let AccessCall { requester, request, contact, body, echo } = call;
     let EvaluateBatchRequest { subject, action, resource, context, evaluations, options } = body;
-    let (defaults, evaluations) = (PartialEvaluation { subject, action, resource, context }, evaluations.unwrap_or_default());
+    let (defaults, evaluations) =
+        (PartialEvaluation { subject, action, resource, context }, evaluations.unwrap_or_default());
     if evaluations.is_empty() {
         return evaluate(services, AccessCall { requester, request, contact, body: defaults, echo }).await;
     }
@@ -107,8 +115,10 @@ pub(crate) async fn evaluate_batch(services: Services, call: AccessCall<Evaluate
              are applied to each"
         ))));
     }
-    let (all, semantic) =
-        (evaluations.into_iter().map(|parts| parts.with_defaults(&defaults)), options.unwrap_or_default().evaluations_semantic);
+    let (all, semantic) = (
+        evaluations.into_iter().map(|parts| parts.with_defaults(&defaults)),
+        options.unwrap_or_default().evaluations_semantic,
+    );
     let decisions = evaluate_all(&services, (&requester, &request, &contact), all, semantic).await;
     echo.respond(decisions.map(|decisions| json!({ "evaluations": decisions })))
 }

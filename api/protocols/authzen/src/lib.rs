@@ -10,7 +10,7 @@ mod evaluation;
 mod request;
 mod search;
 
-use woad_http::{Route, Routes, Services, ErrorFormat};
+use woad_http::{ErrorFormat, Route, Routes, Services};
 
 /// Returns all routes, each with its access requirement.
 #[must_use]

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use axum::response::Response;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use woad_http::{WorkPacer, Problem, Services};
+use woad_http::{Problem, Services, WorkPacer};
 use woad_identity::UserId;
 
 use crate::call::{AccessCall, bad_request};
@@ -36,7 +36,8 @@ pub(crate) async fn subjects(services: Services, call: AccessCall<SearchSubjects
     let search = async {
         let ((subject, evaluation), page) = (body.parts.into_complete()?, body.page.unwrap_or_default());
         let token = page.token.filter(|token| !token.is_empty()).map(|token| UserId::parse(&token));
-        let mut after = token.transpose().map_err(|_| bad_request("page.token is not the next_token of an earlier page"))?;
+        let mut after =
+            token.transpose().map_err(|_| bad_request("page.token is not the next_token of an earlier page"))?;
         let limit = page.limit.filter(|limit| *limit != 0).unwrap_or(MAX_RESULTS).min(MAX_RESULTS);
         let (started, mut pace, mut found) = (Instant::now(), WorkPacer::default(), Vec::new());
         let mut more = subject.kind == USER;
@@ -61,10 +62,12 @@ pub(crate) async fn subjects(services: Services, call: AccessCall<SearchSubjects
 pub(crate) async fn actions(services: Services, call: AccessCall<PartialEvaluation>) -> Response {
     let AccessCall { requester, request, body, echo, .. } = call;
     let search = async {
-        let (user, resource) = (require_field(body.subject, "subject")?.into_user_id()?, require_field(body.resource, "resource")?);
+        let (user, resource) =
+            (require_field(body.subject, "subject")?.into_user_id()?, require_field(body.resource, "resource")?);
         let context = body.context.unwrap_or_default();
         let found = with_engine(&services, (&requester, &request), |view, engine| {
-            user.as_ref().map_or(Ok(Vec::new()), |user| requester.search_actions(view, engine, user, (&resource, &context)))
+            user.as_ref()
+                .map_or(Ok(Vec::new()), |user| requester.search_actions(view, engine, user, (&resource, &context)))
         });
         let results: Vec<Value> = found.await?.unwrap_or_default().iter().map(|name| json!({ "name": name })).collect();
         Ok::<_, Problem>(json!({ "results": results }))

@@ -9,10 +9,11 @@ use woad_identity::consent::{self, ClientAccess};
 use woad_identity::{ClientId, UserId};
 
 use crate::objects::format_timestamp;
-use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
 
 pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
-    let (list_summary, show_summary) = ("List the clients that you have approved", "Get a client that you have approved");
+    let (list_summary, show_summary) =
+        ("List the clients that you have approved", "Get a client that you have approved");
     let revoke_summary = "Revoke your consent for a client, and its tokens";
     all.with(&Operation::get("/iam/api/approved", list_summary), list_sites)
         .with(&Operation::get("/iam/api/approved/{client}", show_summary), show_site)
@@ -75,7 +76,12 @@ async fn load_sites(call: &IamCall, user: UserId) -> Result<Vec<ApprovedSiteView
     let sites = call.read(|view| {
         let seen = call.authorize_read(view, Permission::ReadOwned(user))?;
         let name = seen.user(user)?.map(|user| user.row.user_name).unwrap_or_default();
-        Ok(seen.client_access(user)?.clients.into_iter().map(|access| ApprovedSiteView::from_access(&name, access)).collect())
+        Ok(seen
+            .client_access(user)?
+            .clients
+            .into_iter()
+            .map(|access| ApprovedSiteView::from_access(&name, access))
+            .collect())
     });
     sites.await
 }

@@ -1,6 +1,6 @@
 use serde_json::json;
 
-use crate::testing::{TestCaller, MIRA, USER, Fixture};
+use crate::testing::{Fixture, MIRA, TestCaller, USER};
 
 #[tokio::test]
 async fn users_list_and_revoke_their_approved_clients() {

@@ -8,7 +8,7 @@ use serde_json::Value;
 use woad_http::{IamError, IpNetwork};
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::audit::{EventName, AuditSearchPage, AuditFilter};
+use woad_identity::audit::{AuditFilter, AuditSearchPage, EventName};
 use woad_identity::step::HandlerError;
 
 use crate::objects::{TimestampInput, format_timestamp};
@@ -76,7 +76,10 @@ async fn search(call: IamCall) -> Result<Json<SearchAuditEventsResponse>, IamErr
     let found = call.read(|view| {
         let access = call.authorize_read(view, Permission::ReadAudit)?;
         let event = non_empty_param(&call, "event").map(EventName::parse).transpose();
-        let network = non_empty_param(&call, "address").map(str::parse::<IpNetwork>).transpose().map_err(IamError::bad_request)?;
+        let network = non_empty_param(&call, "address")
+            .map(str::parse::<IpNetwork>)
+            .transpose()
+            .map_err(IamError::bad_request)?;
         let in_network = |address| network.is_some_and(|network| network.contains(address));
         Ok(access.audit_events(&AuditFilter {
             user: non_empty_param(&call, "person").map(|text| resolve_user_id(access, text)).transpose()?,
@@ -96,7 +99,7 @@ async fn search(call: IamCall) -> Result<Json<SearchAuditEventsResponse>, IamErr
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::testing::{MIRA, Fixture};
+    use crate::testing::{Fixture, MIRA};
 
     #[tokio::test]
     async fn events_are_filtered_by_user_event_actor_and_time_and_paged() {

@@ -12,15 +12,24 @@ use crate::operation::{Operation, OperationTable};
 
 pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
     let get = Operation::get;
-    all.with_public(&get("/iam/config/oidc/providers", "List the OpenID Connect providers available for sign-in"), list_oidc_providers)
-        .with_public(&get("/iam/config/saml/shortcuts", "List the SAML identity provider shortcuts for sign-in"), list_saml_shortcuts)
-        .with_public(&get("/iam/config/saml/wayf-login-button", "Get the sign-in button for all other SAML identity providers"), show_wayf_button)
-        .with_public(&get("/iam/config/privacy-policy", "Get the link to the privacy policy"), show_privacy_policy)
-        .with_public(&get("/iam/config/profile", "List the profile fields that users may edit"), show_profile_config)
-        .with_public(
-            &get("/iam/config/lifecycle/account/read-only-end-time", "Check whether account end times are read-only"),
-            show_read_only_end_time,
-        )
+    all.with_public(
+        &get("/iam/config/oidc/providers", "List the OpenID Connect providers available for sign-in"),
+        list_oidc_providers,
+    )
+    .with_public(
+        &get("/iam/config/saml/shortcuts", "List the SAML identity provider shortcuts for sign-in"),
+        list_saml_shortcuts,
+    )
+    .with_public(
+        &get("/iam/config/saml/wayf-login-button", "Get the sign-in button for all other SAML identity providers"),
+        show_wayf_button,
+    )
+    .with_public(&get("/iam/config/privacy-policy", "Get the link to the privacy policy"), show_privacy_policy)
+    .with_public(&get("/iam/config/profile", "List the profile fields that users may edit"), show_profile_config)
+    .with_public(
+        &get("/iam/config/lifecycle/account/read-only-end-time", "Check whether account end times are read-only"),
+        show_read_only_end_time,
+    )
 }
 
 /// A button on the sign-in page.
@@ -61,7 +70,10 @@ struct OidcProviderView {
 
 async fn list_oidc_providers(services: Services, call: PublicCall) -> Result<Json<Vec<OidcProviderView>>, IamError> {
     let request = call.context.store_request();
-    let all = services.store.view(&request, Freshness::Local, |view| SourceConfig::list_providers(view, &call.realm.key)).await?;
+    let all = services
+        .store
+        .view(&request, Freshness::Local, |view| SourceConfig::list_providers(view, &call.realm.key))
+        .await?;
     let to_view = |source: SourceConfig| OidcProviderView {
         name: source.id.to_string(),
         issuer: source.text(setting::ISSUER).to_owned(),
@@ -81,9 +93,11 @@ async fn list_saml_shortcuts(_: Services, _: PublicCall) -> Result<Json<Vec<Logi
 
 async fn show_wayf_button(services: Services, call: PublicCall) -> Result<Json<LoginButton>, IamError> {
     let request = call.context.store_request();
-    let all = services.store.view(&request, Freshness::Local, |view| SourceConfig::list_providers(view, &call.realm.key)).await?;
-    let federation =
-        all.value.iter().find(|source| source.is_on(setting::FEDERATION) && source.is_on(setting::BUTTON));
+    let all = services
+        .store
+        .view(&request, Freshness::Local, |view| SourceConfig::list_providers(view, &call.realm.key))
+        .await?;
+    let federation = all.value.iter().find(|source| source.is_on(setting::FEDERATION) && source.is_on(setting::BUTTON));
     let text = federation.map_or("Sign in with SAML", SourceConfig::display_name).to_owned();
     Ok(Json(LoginButton { text, style: "btn-login", visible: federation.is_some() }))
 }
@@ -96,7 +110,8 @@ async fn show_privacy_policy(_: Services, call: PublicCall) -> Result<Json<LinkV
 async fn show_profile_config(_: Services, call: PublicCall) -> Result<Json<ProfileConfigView>, IamError> {
     let editable = call.realm.row.editable_fields();
     let fields = [("NAME", EditableField::Name), ("PICTURE", EditableField::Picture), ("SURNAME", EditableField::Name)];
-    let editable_fields = fields.into_iter().filter(|(_, field)| editable.contains(field)).map(|(name, _)| name).collect();
+    let editable_fields =
+        fields.into_iter().filter(|(_, field)| editable.contains(field)).map(|(name, _)| name).collect();
     Ok(Json(ProfileConfigView { editable_fields }))
 }
 

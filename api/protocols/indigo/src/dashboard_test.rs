@@ -6,7 +6,7 @@ use woad_identity::Caller;
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_test_realm::{NOW_MS, vo};
 
-use crate::testing::{ADMIN, TestCaller, CMS, USER, Fixture};
+use crate::testing::{ADMIN, CMS, Fixture, TestCaller, USER};
 
 /// The user at the browser.
 #[derive(Clone, Copy, Debug)]
@@ -17,7 +17,7 @@ enum Actor {
     /// An administrator in the dashboard's admin mode.
     Administrator,
 }
-use Actor::{Administrator, Member, Applicant};
+use Actor::{Administrator, Applicant, Member};
 
 /// One request and its expected response. In a path, `{shown}` is the registration or request that the dashboard last
 /// received, and `{member}` is the member. `reads` maps JSON pointers into the response to the values that the
@@ -33,7 +33,14 @@ struct DashboardStep {
 
 const NULL: Value = Value::Null;
 
-const fn step(actor: Actor, method: &'static str, path: &'static str, body: Value, status: u16, expected: Value) -> DashboardStep {
+const fn step(
+    actor: Actor,
+    method: &'static str,
+    path: &'static str,
+    body: Value,
+    status: u16,
+    expected: Value,
+) -> DashboardStep {
     DashboardStep { actor, method, path, body, status, expected }
 }
 
@@ -93,8 +100,7 @@ fn aup_steps() -> Vec<DashboardStep> {
     const URL: &str = "https://example.org/aup";
     const TIME: &str = "2027-01-15T08:00:00.000Z";
     // Without a validity period, the form has no field for reminders.
-    let form =
-        |days: u32, reminders: &str| json!({ "url": URL, "signatureValidityInDays": days, "aupRemindersInDays": reminders });
+    let form = |days: u32, reminders: &str| json!({ "url": URL, "signatureValidityInDays": days, "aupRemindersInDays": reminders });
     let shown = |days: u32, reminders: &str| {
         json!({
             "/url": URL, "/signatureValidityInDays": days, "/aupRemindersInDays": reminders, "/creationTime": TIME,
@@ -122,7 +128,8 @@ async fn responses_have_every_field_that_the_new_dashboard_reads() {
     let patch = RealmPatch { settings, ..RealmPatch::default() };
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
     // Both users keep using these tokens: once they have to sign the AUP, no new ones are issued.
-    let administrator = fixture.issue_robot_token(Some(ADMIN), "openid scim:read scim:write iam:admin.read iam:admin.write", &[]);
+    let administrator =
+        fixture.issue_robot_token(Some(ADMIN), "openid scim:read scim:write iam:admin.read iam:admin.write", &[]);
     let member = fixture.issue_robot_token(Some(USER), "openid iam:self.write", &[]);
     let mut last = String::new();
     for row in registration_steps().into_iter().chain(group_request_steps()).chain(aup_steps()) {

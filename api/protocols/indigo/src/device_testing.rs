@@ -3,8 +3,8 @@
 use serde_json::json;
 use woad_identity::audience::Audience;
 use woad_identity::authorize::AuthorizationRequest;
-use woad_identity::client::registration::{self, NewCredentials, ClientMetadata};
-use woad_identity::client::{ClientSecret, PresentedCredentials, ClientProof, authenticate};
+use woad_identity::client::registration::{self, ClientMetadata, NewCredentials};
+use woad_identity::client::{ClientProof, ClientSecret, PresentedCredentials, authenticate};
 use woad_identity::device::{self, DeviceSeed, PresentedDeviceCode};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
@@ -35,7 +35,8 @@ impl Fixture {
             "scope": DEVICE_SCOPES,
         }))
         .unwrap();
-        let (id, token) = (ClientId::from_random(self.pseudo_random(1)), OpaqueToken::from_random(&self.pseudo_random(2)));
+        let (id, token) =
+            (ClientId::from_random(self.pseudo_random(1)), OpaqueToken::from_random(&self.pseudo_random(2)));
         let fresh = NewCredentials { secret: ClientSecret::from_random(&self.pseudo_random(3)), token };
         self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
@@ -46,8 +47,12 @@ impl Fixture {
 
     /// Runs the device flow for such a client: requests a code, approves it as the user, and redeems it for tokens.
     pub(crate) fn approve_device(&self, user: UserId, client: &ClientId) {
-        let request = AuthorizationRequest::parse_device_request(client, &[("scope".into(), DEVICE_SCOPES.into())]).unwrap();
-        let seed = DeviceSeed { device_code: self.pseudo_random(4), user_codes: [5, 6, 7, 8].map(|salt| self.pseudo_random(salt)) };
+        let request =
+            AuthorizationRequest::parse_device_request(client, &[("scope".into(), DEVICE_SCOPES.into())]).unwrap();
+        let seed = DeviceSeed {
+            device_code: self.pseudo_random(4),
+            user_codes: [5, 6, 7, 8].map(|salt| self.pseudo_random(salt)),
+        };
         let caller = Caller::client(client, None, "r");
         let presented = PresentedCredentials { client_id: client.as_str(), proof: ClientProof::None };
         let started = self.run_operation(|tx| {

@@ -48,10 +48,10 @@ mod tests {
     use std::time::Duration;
 
     use woad_identity::Caller;
-    use woad_identity::outbox::{MessageContent, EmailContent};
+    use woad_identity::outbox::{EmailContent, MessageContent};
 
     use super::*;
-    use crate::testing::{TestCaller, Fixture};
+    use crate::testing::{Fixture, TestCaller};
 
     #[tokio::test]
     async fn stuck_email_is_reported_as_down() {

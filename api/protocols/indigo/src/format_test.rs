@@ -8,7 +8,7 @@ use woad_identity::user;
 use woad_identity::{Caller, UserId};
 use woad_test_realm::{NOW_MS, vo};
 
-use crate::testing::{ADMIN, TestCaller, CMS, MANAGER, MIRA, PROD, Fixture};
+use crate::testing::{ADMIN, CMS, Fixture, MANAGER, MIRA, PROD, TestCaller};
 
 #[tokio::test]
 async fn labels_and_attributes_are_set_listed_and_removed() {
@@ -36,7 +36,10 @@ async fn labels_and_attributes_are_set_listed_and_removed() {
     }
     assert_eq!(fixture.get(&at("labels")).await.as_array().map(Vec::len), Some(1));
 
-    assert_eq!(fixture.send_change("PUT", &at("attributes"), json!({ "name": "nickname", "value": "mimi" })).await.0, 200);
+    assert_eq!(
+        fixture.send_change("PUT", &at("attributes"), json!({ "name": "nickname", "value": "mimi" })).await.0,
+        200
+    );
     assert_eq!(fixture.send_change("PUT", &at("attributes"), json!({ "name": "site" })).await.0, 200);
     let attributes = json!([{ "name": "nickname", "value": "mimi" }, { "name": "site", "value": null }]);
     assert_eq!(fixture.get(&at("attributes")).await, attributes);
@@ -60,9 +63,27 @@ async fn errors_use_indigo_iam_messages() {
         ("PUT", format!("{account}/attributes"), json!({}), 400, "Invalid attribute: must not be blank".into()),
         ("POST", format!("{account}/authorities"), json!(null), 400, "Authority cannot be an empty string".into()),
         ("POST", format!("{account}/authorities?authority=ROOT"), json!(null), 400, "Invalid authority: 'ROOT'".into()),
-        ("POST", format!("{account}/groups/{unknown_id}"), json!(null), 400, format!("Group not found for uuid: {unknown_id}")),
-        ("POST", format!("{account}/managed-groups/{unknown_id}"), json!(null), 400, format!("Group '{unknown_id}' not found")),
-        ("GET", format!("/iam/group/{unknown_id}/labels"), json!(null), 404, format!("Group not found for uuid: {unknown_id}")),
+        (
+            "POST",
+            format!("{account}/groups/{unknown_id}"),
+            json!(null),
+            400,
+            format!("Group not found for uuid: {unknown_id}"),
+        ),
+        (
+            "POST",
+            format!("{account}/managed-groups/{unknown_id}"),
+            json!(null),
+            400,
+            format!("Group '{unknown_id}' not found"),
+        ),
+        (
+            "GET",
+            format!("/iam/group/{unknown_id}/labels"),
+            json!(null),
+            404,
+            format!("Group not found for uuid: {unknown_id}"),
+        ),
         ("POST", "/iam/group".into(), json!({ "name": "cms" }), 409, "Invalid group: name is already assigned".into()),
         (
             "PUT",
@@ -72,11 +93,16 @@ async fn errors_use_indigo_iam_messages() {
             "`endTime`: a time such as 2027-01-31T12:00:00Z is expected".into(),
         ),
     ] {
-        assert_eq!(fixture.send_change(method, &path, body).await, (status, json!({ "error": error })), "{method} {path}");
+        assert_eq!(
+            fixture.send_change(method, &path, body).await,
+            (status, json!({ "error": error })),
+            "{method} {path}"
+        );
     }
     let bound = format!("Authority 'ROLE_ADMIN' is already bound to user 'ada' ({ADMIN})");
-    let again =
-        fixture.send_change("POST", &format!("/iam/account/{ADMIN}/authorities?authority=ROLE_ADMIN"), json!(null)).await;
+    let again = fixture
+        .send_change("POST", &format!("/iam/account/{ADMIN}/authorities?authority=ROLE_ADMIN"), json!(null))
+        .await;
     assert_eq!(again, (400, json!({ "error": bound })));
     // Endpoints with SCIM responses use SCIM errors.
     let bad = fixture.send_change("GET", "/iam/account/find/bygroup/x", json!(null)).await;
@@ -153,14 +179,18 @@ async fn groups_of_a_user_are_paged() {
     once.sort();
     once.dedup();
     assert_eq!((all.len(), once.len(), all[0].as_str()), (12, 12, "cms"));
-    assert_eq!(fixture.send_change("GET", &format!("/iam/account/{MIRA}/groups?startIndex=0"), json!(null)).await.0, 400);
+    assert_eq!(
+        fixture.send_change("GET", &format!("/iam/account/{MIRA}/groups?startIndex=0"), json!(null)).await.0,
+        400
+    );
 }
 
 #[tokio::test]
 async fn groups_are_created_updated_and_found() {
     let fixture = Fixture::new();
-    let (status, created) =
-        fixture.send_change("POST", "/iam/group", json!({ "name": "test", "parent": { "uuid": CMS.to_string() } })).await;
+    let (status, created) = fixture
+        .send_change("POST", "/iam/group", json!({ "name": "test", "parent": { "uuid": CMS.to_string() } }))
+        .await;
     let parent = json!({ "uuid": CMS.to_string(), "name": "cms" });
     assert_eq!(status, 201);
     assert_eq!(created, json!({ "name": "cms/test", "id": created["id"], "description": null, "parent": parent }));

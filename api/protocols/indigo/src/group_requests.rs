@@ -1,11 +1,12 @@
 //! `/iam/group_requests`: members request to join groups, and group managers or administrators decide.
 
 use axum::Json;
-use raft_store_core::{AbortError, StoreResponse, Read, StoredRecord};
+use raft_store_core::{AbortError, Read, StoreResponse, StoredRecord};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_enrolment::group_request::{
-    CreateGroupRequestError, DecideGroupRequestError, GroupRequestDecision, GroupRequestFilter, GroupRequestNotFoundError, ResolvedGroupRequest, create_request, decide, list, find_request, build_view, withdraw,
+    CreateGroupRequestError, DecideGroupRequestError, GroupRequestDecision, GroupRequestFilter,
+    GroupRequestNotFoundError, ResolvedGroupRequest, build_view, create_request, decide, find_request, list, withdraw,
 };
 use woad_http::IamError;
 use woad_identity::access::Permission;
@@ -13,7 +14,7 @@ use woad_identity::group_request::{GroupRequestState, GroupRequests};
 use woad_identity::step::HandlerError;
 use woad_identity::{DomainError, RequestId};
 
-use crate::operation::{IamCall, EmptyResponse, ListResponse, MemberCall, Operation, OperationTable, PageRange};
+use crate::operation::{EmptyResponse, IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange};
 
 const PATH: &str = "/iam/group_requests";
 const ITEM_PATH: &str = "/iam/group_requests/{id}";
@@ -112,18 +113,25 @@ async fn handle_list(call: IamCall) -> Result<Json<ListResponse<GroupRequestResp
     let page = PageRange::parse_lenient(&call, DEFAULT_PAGE_SIZE)?;
     let parameter = |name| call.param(name).map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
     let state = parameter("status").map(|requested| {
-        let state = GroupRequestState::ALL.into_iter().find(|state| status_name(*state).eq_ignore_ascii_case(&requested));
+        let state =
+            GroupRequestState::ALL.into_iter().find(|state| status_name(*state).eq_ignore_ascii_case(&requested));
         state.ok_or_else(|| IamError::bad_request("status must be PENDING, APPROVED or REJECTED"))
     });
-    let filter = GroupRequestFilter { user_name: parameter("username"), group_name: parameter("groupName"), state: state.transpose()? };
+    let filter = GroupRequestFilter {
+        user_name: parameter("username"),
+        group_name: parameter("groupName"),
+        state: state.transpose()?,
+    };
     call.read(|view| {
         if call.caller.user_id().is_none() {
             call.authorize(view, Permission::ReadRegistrations)?;
         }
-        let found =
-            list(view, call.realm_id(), &filter, &call.caller)?.map_err(|error| IamError::bad_request(error.to_string()))?;
+        let found = list(view, call.realm_id(), &filter, &call.caller)?
+            .map_err(|error| IamError::bad_request(error.to_string()))?;
         let (total, entries) = page.slice(found);
-        Ok(Json(page.to_response(total, entries.into_iter().map(GroupRequestResponse::from).collect()).with_page_numbers()))
+        Ok(Json(
+            page.to_response(total, entries.into_iter().map(GroupRequestResponse::from).collect()).with_page_numbers(),
+        ))
     })
     .await
 }
@@ -152,10 +160,16 @@ async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequ
         };
         let user = load_caller_user_name(&call, tx)?;
         Err(match error {
-            CreateGroupRequestError::AlreadyRequested => IamError::bad_request(format!("Group request already exists for [{user}, {name}]")),
-            CreateGroupRequestError::AlreadyMember => IamError::bad_request(format!("User [{user}] is already member of the group [{name}]")),
+            CreateGroupRequestError::AlreadyRequested => {
+                IamError::bad_request(format!("Group request already exists for [{user}, {name}]"))
+            }
+            CreateGroupRequestError::AlreadyMember => {
+                IamError::bad_request(format!("User [{user}] is already member of the group [{name}]"))
+            }
             CreateGroupRequestError::GroupNotFound => no_group(),
-            CreateGroupRequestError::MissingNotes => IamError::bad_request("Invalid membership request: notes cannot be empty"),
+            CreateGroupRequestError::MissingNotes => {
+                IamError::bad_request("Invalid membership request: notes cannot be empty")
+            }
             other => DomainError::from(other).into(),
         }
         .into())
@@ -164,7 +178,10 @@ async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequ
 }
 
 /// Returns a request as a transaction left it, for the caller who created or changed it.
-async fn load_written_request(call: &MemberCall, done: StoreResponse<StoredRecord<GroupRequests>>) -> Result<Json<GroupRequestResponse>, IamError> {
+async fn load_written_request(
+    call: &MemberCall,
+    done: StoreResponse<StoredRecord<GroupRequests>>,
+) -> Result<Json<GroupRequestResponse>, IamError> {
     call.read_at(done.revision, |view| {
         let found = build_view(view, call.realm_id(), done.value.clone())?;
         Ok(Json(found.ok_or_else(|| request_not_found(call))?.into()))
@@ -195,7 +212,10 @@ async fn handle_reject(call: IamCall) -> Result<Json<GroupRequestResponse>, IamE
     apply_decision(&call, &GroupRequestDecision::Reject { reason }).await
 }
 
-async fn apply_decision(call: &MemberCall, decision: &GroupRequestDecision) -> Result<Json<GroupRequestResponse>, IamError> {
+async fn apply_decision(
+    call: &MemberCall,
+    decision: &GroupRequestDecision,
+) -> Result<Json<GroupRequestResponse>, IamError> {
     let (id, random) = (parse_request_id(call), call.services.random()?);
     let done = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
@@ -203,9 +223,11 @@ async fn apply_decision(call: &MemberCall, decision: &GroupRequestDecision) -> R
         decided.map_err(|error| {
             HandlerError::Response(match error {
                 DecideGroupRequestError::NotFound(_) => request_not_found(call),
-                DecideGroupRequestError::AlreadyDecided { from, to } => {
-                    IamError::bad_request(format!("Invalid group request transition: {} -> {}", status_name(from), status_name(to)))
-                }
+                DecideGroupRequestError::AlreadyDecided { from, to } => IamError::bad_request(format!(
+                    "Invalid group request transition: {} -> {}",
+                    status_name(from),
+                    status_name(to)
+                )),
                 DecideGroupRequestError::MissingReason => IamError::bad_request("Reject motivation cannot be empty"),
                 other => DomainError::from(other).into(),
             })

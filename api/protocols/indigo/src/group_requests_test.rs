@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::{ADMIN, TestCaller, CMS, MANAGER, MIRA, USER, READER, Fixture};
+use crate::testing::{ADMIN, CMS, Fixture, MANAGER, MIRA, READER, TestCaller, USER};
 
 const PATH: &str = "/iam/group_requests";
 
@@ -39,13 +39,18 @@ async fn request_has_indigo_iam_format_throughout_its_lifecycle() {
     assert_eq!(send_json(&fixture, TestCaller::Session(MIRA), "GET", &item_path, &Value::Null).await.0, 403);
     let said = |text: &str| (400, json!({ "error": text }));
     assert_eq!(send_json(&fixture, pat, "POST", PATH, &new).await, said("Group request already exists for [pat, CMS]"));
-    let refuse = async |reason: &str| send_json(&fixture, max, "POST", &format!("{item_path}/reject{reason}"), &Value::Null).await;
+    let refuse = async |reason: &str| {
+        send_json(&fixture, max, "POST", &format!("{item_path}/reject{reason}"), &Value::Null).await
+    };
     assert_eq!(refuse("").await, said("Reject motivation cannot be empty"));
     assert_eq!(send_json(&fixture, pat, "POST", &format!("{item_path}/approve"), &Value::Null).await.0, 403);
     let (status, approved) = send_json(&fixture, max, "POST", &format!("{item_path}/approve"), &Value::Null).await;
     assert_eq!((status, &approved["status"]), (200, &json!("APPROVED")));
     assert_eq!(refuse("?motivation=late").await, said("Invalid group request transition: APPROVED -> REJECTED"));
-    assert_eq!(send_json(&fixture, pat, "POST", PATH, &new).await, said("User [pat] is already member of the group [CMS]"));
+    assert_eq!(
+        send_json(&fixture, pat, "POST", PATH, &new).await,
+        said("User [pat] is already member of the group [CMS]")
+    );
     assert_eq!(send_json(&fixture, pat, "DELETE", &item_path, &Value::Null).await.0, 403, "it waits no more");
     assert_eq!(fixture.call_as_admin("DELETE", &item_path, &Value::Null).await.status, 204);
     let gone = format!("Group request with UUID [{}] does not exist", made["uuid"].as_str().unwrap());

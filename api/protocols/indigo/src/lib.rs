@@ -13,13 +13,13 @@ mod audit;
 mod aup;
 mod client;
 mod config;
-mod mfa;
+mod email_health;
 mod fields;
 mod group;
 mod group_requests;
 mod info;
 pub mod limits;
-mod email_health;
+mod mfa;
 mod objects;
 mod operation;
 mod password;
@@ -38,15 +38,15 @@ mod dashboard_test;
 #[cfg(test)]
 mod device_testing;
 #[cfg(test)]
-mod group_requests_test;
+mod format_test;
 #[cfg(test)]
-mod self_service_test;
+mod group_requests_test;
 #[cfg(test)]
 mod permissions_test;
 #[cfg(test)]
 mod scopes_test;
 #[cfg(test)]
-mod format_test;
+mod self_service_test;
 #[cfg(test)]
 mod testing;
 

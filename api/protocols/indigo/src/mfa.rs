@@ -12,20 +12,33 @@ use woad_http::operation::OperationResponse;
 use woad_http::qr_code::QrCode;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
-use woad_identity::factor::{self, AddFactorError, ChangeFactorError, VerifyFactorError, TotpSecret};
+use woad_identity::factor::{self, AddFactorError, ChangeFactorError, TotpSecret, VerifyFactorError};
 use woad_identity::rejection::RejectionKind;
 
-use crate::fields::{parse_account_id, account_not_found};
-use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
+use crate::fields::{account_not_found, parse_account_id};
+use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
 
 const CODE_PARAMS: &[&str] = &["code"];
 
 pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get("/iam/multi-factor-settings", "Get your own MFA settings"), show_own_settings)
         .with(&Operation::get("/iam/multi-factor-settings/{id}", "Get a user's MFA settings"), show_account_settings)
-        .with(&Operation::put("/iam/authenticator-app/add-secret", "Generate an authenticator app secret for your first factor"), add_secret)
-        .with(&Operation::post("/iam/authenticator-app/enable", "Enable the authenticator app with that secret").query(CODE_PARAMS), enable)
-        .with(&Operation::post("/iam/authenticator-app/disable", "Disable your authenticator app").query(CODE_PARAMS), disable)
+        .with(
+            &Operation::put(
+                "/iam/authenticator-app/add-secret",
+                "Generate an authenticator app secret for your first factor",
+            ),
+            add_secret,
+        )
+        .with(
+            &Operation::post("/iam/authenticator-app/enable", "Enable the authenticator app with that secret")
+                .query(CODE_PARAMS),
+            enable,
+        )
+        .with(
+            &Operation::post("/iam/authenticator-app/disable", "Disable your authenticator app").query(CODE_PARAMS),
+            disable,
+        )
         .with(&Operation::delete("/iam/authenticator-app/reset/{id}", "Remove all second factors of a user"), reset)
 }
 
@@ -65,9 +78,9 @@ impl<A: OperationResponse> OperationResponse for FactorResponse<A> {
                 let wait = throttled.retry_after.as_secs().saturating_add(1).to_string();
                 (StatusCode::TOO_MANY_REQUESTS, [(RETRY_AFTER, wait)], "Too many attempts: try later").into_response()
             }
-            ChangeFactorError::VerificationFailed(VerifyFactorError::AppBlocked) | ChangeFactorError::ReauthenticationRequired | ChangeFactorError::BrowserRequired => {
-                (StatusCode::FORBIDDEN, reason.to_string()).into_response()
-            }
+            ChangeFactorError::VerificationFailed(VerifyFactorError::AppBlocked)
+            | ChangeFactorError::ReauthenticationRequired
+            | ChangeFactorError::BrowserRequired => (StatusCode::FORBIDDEN, reason.to_string()).into_response(),
             ChangeFactorError::VerificationFailed(_) | ChangeFactorError::AddFailed(AddFactorError::WrongCode) => {
                 (StatusCode::BAD_REQUEST, "Bad TOTP").into_response()
             }
@@ -119,7 +132,9 @@ async fn add_secret(call: IamCall) -> Result<FactorResponse<Json<AddSecretRespon
         name => name,
     };
     Ok(FactorResponse(offered.await?.value.map(|user_name| {
-        let data_uri = QrCode::encode(&seed.provisioning_uri(organisation, &user_name)).map(|qr| qr.data_uri()).unwrap_or_default();
+        let data_uri = QrCode::encode(&seed.provisioning_uri(organisation, &user_name))
+            .map(|qr| qr.data_uri())
+            .unwrap_or_default();
         Json(AddSecretResponse { secret: seed.reveal(), data_uri })
     })))
 }
@@ -141,7 +156,12 @@ async fn disable(call: IamCall) -> Result<FactorResponse<EmptyResponse<200>>, Ia
     });
     let done = done.await?.value;
     if matches!(done, Err(ChangeFactorError::VerificationFailed(_))) {
-        call.services.rejections.record(Some(call.realm_id()), RejectionKind::SignIn, &id.to_string(), call.client_ip());
+        call.services.rejections.record(
+            Some(call.realm_id()),
+            RejectionKind::SignIn,
+            &id.to_string(),
+            call.client_ip(),
+        );
     }
     Ok(FactorResponse(done.map(|()| EmptyResponse)))
 }
@@ -150,7 +170,9 @@ async fn disable(call: IamCall) -> Result<FactorResponse<EmptyResponse<200>>, Ia
 async fn reset(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
     let id = parse_account_id(&call, 0)?;
     let done = call.transact(|tx| {
-        call.authorize_read(tx, Permission::ResetFactors(id))?.user(id)?.ok_or_else(|| account_not_found(&id.to_string()))?;
+        call.authorize_read(tx, Permission::ResetFactors(id))?
+            .user(id)?
+            .ok_or_else(|| account_not_found(&id.to_string()))?;
         let _had_none = factor::reset(tx, call.realm_id(), id, &call.caller)?;
         Ok(())
     });
@@ -164,10 +186,11 @@ mod tests {
     use woad_test_authenticator::AuthenticatorApp;
     use woad_test_realm::NOW_MS;
 
-    use crate::testing::{TestCaller, MIRA, Fixture};
+    use crate::testing::{Fixture, MIRA, TestCaller};
 
     async fn send(fixture: &Fixture, method: &str, path: &str) -> (u16, String) {
-        let response = fixture.send(TestCaller::UserToken(MIRA, "iam:self.write"), method, &format!("/iam/{path}"), &[], "").await;
+        let response =
+            fixture.send(TestCaller::UserToken(MIRA, "iam:self.write"), method, &format!("/iam/{path}"), &[], "").await;
         (response.status, response.text)
     }
 

@@ -10,7 +10,7 @@ use woad_http::password_pool::PasswordPoolError;
 use woad_identity::access::Permission;
 use woad_identity::password::{self, PasswordHash};
 use woad_identity::rejection::RejectionKind;
-use woad_identity::signin::{self, SignInAttempt, ChangePasswordError, PasswordSignInError, ThrottledError};
+use woad_identity::signin::{self, ChangePasswordError, PasswordSignInError, SignInAttempt, ThrottledError};
 use zeroize::Zeroizing;
 
 use crate::operation::{IamCall, Operation, OperationTable};
@@ -57,7 +57,8 @@ async fn update(call: IamCall) -> Result<UpdatePasswordResponse, IamError> {
     };
     let field = |name: &str| Zeroizing::new(call.param(name).unwrap_or_default().to_owned());
     let (current, new) = (field("currentPassword"), field("updatedPassword"));
-    let user = call.read(|view| Ok(call.authorize_read(view, Permission::ReadUser(id))?.user(id)?.map(|user| user.row)));
+    let user =
+        call.read(|view| Ok(call.authorize_read(view, Permission::ReadUser(id))?.user(id)?.map(|user| user.row)));
     let user = user.await?.ok_or_else(|| crate::fields::account_not_found(&id.to_string()))?;
     let invalid = |field: &str, error: &str| bad_request(format!("Invalid password: [passwordDTO.{field} : {error}]"));
     if current.is_empty() {
@@ -69,7 +70,8 @@ async fn update(call: IamCall) -> Result<UpdatePasswordResponse, IamError> {
     if let Err(error) = password::check_policy(&call.realm.row, &user, &new) {
         return Ok(invalid("updatedPassword", &error.to_string()));
     }
-    let record_rejection = |kind| call.services.rejections.record(Some(call.realm_id()), kind, &id.to_string(), call.client_ip());
+    let record_rejection =
+        |kind| call.services.rejections.record(Some(call.realm_id()), kind, &id.to_string(), call.client_ip());
     let attempt = match begin_attempt(&call, &user.user_name).await? {
         Ok(attempt) => attempt,
         Err(throttled) => {
@@ -94,7 +96,10 @@ async fn update(call: IamCall) -> Result<UpdatePasswordResponse, IamError> {
     Ok(match done.await?.value {
         Ok(()) => UpdatePasswordResponse::Updated,
         Err(ChangePasswordError::AuthenticationFailed(PasswordSignInError::UserBlocked(_))) => {
-            UpdatePasswordResponse::Rejected(StatusCode::CONFLICT, "Account is not active or email is not verified".into())
+            UpdatePasswordResponse::Rejected(
+                StatusCode::CONFLICT,
+                "Account is not active or email is not verified".into(),
+            )
         }
         Err(_) => bad_request("Wrong password provided"),
     })
@@ -118,7 +123,7 @@ mod tests {
     use woad_identity::{Caller, UserId, password};
     use woad_test_realm::{cheap_password_hash, vo};
 
-    use crate::testing::{ADMIN, TestCaller, MIRA, Fixture};
+    use crate::testing::{ADMIN, Fixture, MIRA, TestCaller};
 
     /// The password of every user in the test realm.
     const PASSWORD: &str = "correct horse";

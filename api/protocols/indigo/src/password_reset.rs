@@ -9,8 +9,8 @@ use http::StatusCode;
 use raft_store_core::Freshness;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
-use woad_enrolment::forgotten_password::{self, MAX_ACCOUNTS};
 use woad_enrolment::email::LinkRandomness;
+use woad_enrolment::forgotten_password::{self, MAX_ACCOUNTS};
 use woad_http::IamError;
 use woad_http::operation::OperationResponse;
 use woad_http::password_pool::PasswordPoolError;
@@ -26,11 +26,18 @@ use crate::operation::{IamCall, Operation, OperationTable, RedirectResponse};
 const TOKEN_PATH: &str = "/iam/password-reset/token/{token}";
 
 pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
-    let request_operation = Operation::post("/iam/password-reset/token", "Email a password reset link").query(&["email"]);
+    let request_operation =
+        Operation::post("/iam/password-reset/token", "Email a password reset link").query(&["email"]);
     all.with_optional_auth(&request_operation, self::request_link)
         .with_optional_auth(&Operation::head(TOKEN_PATH, "Check whether a password reset link is valid"), check_link)
-        .with_optional_auth(&Operation::get(TOKEN_PATH, "Redirect to the page of a password reset link"), redirect_to_page)
-        .with_optional_auth(&Operation::post("/iam/password-reset", "Set a password with a reset link's token"), reset_password)
+        .with_optional_auth(
+            &Operation::get(TOKEN_PATH, "Redirect to the page of a password reset link"),
+            redirect_to_page,
+        )
+        .with_optional_auth(
+            &Operation::post("/iam/password-reset", "Set a password with a reset link's token"),
+            reset_password,
+        )
 }
 
 /// A plain-text response.
@@ -74,7 +81,10 @@ async fn request_link(call: IamCall) -> Result<TextResponse, IamError> {
 }
 
 /// Returns the link that a token belongs to, if it is still valid.
-async fn find_valid_link(call: &IamCall<impl Sized>, token: &str) -> Result<Option<(TokenHash, link::LiveLink)>, IamError> {
+async fn find_valid_link(
+    call: &IamCall<impl Sized>,
+    token: &str,
+) -> Result<Option<(TokenHash, link::LiveLink)>, IamError> {
     call.check_throttle("link", token)?;
     let Some(hash) = TokenHash::from_presented(token) else { return Ok(None) };
     let lookup = call.view(Freshness::Linearizable, |view| Ok(link::validate(view, call.realm_id(), &hash)?));
@@ -112,7 +122,8 @@ async fn reset_password(call: IamCall<ResetPasswordRequest>) -> Result<TextRespo
     let ResetPasswordRequest { updated_password, token } = call.public_body()?;
     let new = Zeroizing::new(updated_password);
     let bad_request = |text: String| Ok(text_response(StatusCode::BAD_REQUEST, text));
-    let invalid = |error: &str| bad_request(format!("Invalid reset password: [resetPasswordDTO.updatedPassword : {error}]"));
+    let invalid =
+        |error: &str| bad_request(format!("Invalid reset password: [resetPasswordDTO.updatedPassword : {error}]"));
     let invalid_link = || bad_request("The reset key is unknown, used or too old: ask for a new link".to_owned());
     let Some((hash, link)) = find_valid_link(&call, &token).await? else { return invalid_link() };
     if new.is_empty() {
@@ -142,7 +153,7 @@ mod tests {
     use woad_identity::{Caller, password, signin};
     use woad_test_realm::{FORM_CONTENT_TYPE, vo};
 
-    use crate::testing::{TestCaller, MIRA, Fixture};
+    use crate::testing::{Fixture, MIRA, TestCaller};
 
     /// The password of every user in the test realm.
     const OLD: &str = "correct horse";
@@ -158,7 +169,15 @@ mod tests {
 
     async fn request_link(fixture: &Fixture, email: &str) -> (u16, String) {
         let path = "/iam/password-reset/token";
-        let response = fixture.send(TestCaller::Anonymous, "POST", path, &[("content-type", FORM_CONTENT_TYPE)], &format!("email={email}")).await;
+        let response = fixture
+            .send(
+                TestCaller::Anonymous,
+                "POST",
+                path,
+                &[("content-type", FORM_CONTENT_TYPE)],
+                &format!("email={email}"),
+            )
+            .await;
         (response.status, response.text)
     }
 
@@ -166,7 +185,10 @@ mod tests {
     fn emailed_tokens(fixture: &Fixture) -> Vec<String> {
         let read = fixture.memory.with_view(|view| {
             let found = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
-            found.iter().map(|email| outbox::load_entry(view, &email.key, &Caller::system())).collect::<Result<Vec<_>, _>>()
+            found
+                .iter()
+                .map(|email| outbox::load_entry(view, &email.key, &Caller::system()))
+                .collect::<Result<Vec<_>, _>>()
         });
         let secret = |content| {
             let MessageContent::Email(email) = content else { return None };
@@ -202,7 +224,11 @@ mod tests {
         assert_eq!(reset_password(&fixture, TestCaller::Anonymous, &short).await, 400);
         assert!(is_miras_password(&fixture, OLD));
         assert_eq!(reset_password(&fixture, TestCaller::Anonymous, &body(&token)).await, 201);
-        assert_eq!(reset_password(&fixture, TestCaller::Anonymous, &body(&token).replace(NEW, "Another one, 3 words")).await, 400, "used");
+        assert_eq!(
+            reset_password(&fixture, TestCaller::Anonymous, &body(&token).replace(NEW, "Another one, 3 words")).await,
+            400,
+            "used"
+        );
         assert!(is_miras_password(&fixture, NEW));
     }
 

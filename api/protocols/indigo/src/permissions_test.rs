@@ -4,7 +4,7 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::{ADMIN, AUDITOR, TestCaller, CLIENT_ADMIN, CMS, MANAGER, MIRA, USER_ADMIN, USER, READER, Fixture};
+use crate::testing::{ADMIN, AUDITOR, CLIENT_ADMIN, CMS, Fixture, MANAGER, MIRA, READER, TestCaller, USER, USER_ADMIN};
 
 /// An operation and the callers that it admits. The columns are: user, group manager, reader, auditor, user
 /// administrator, client administrator and realm administrator. `scope` is the scope that a program needs, which is
@@ -27,7 +27,14 @@ const O: bool = false;
 
 #[expect(clippy::too_many_lines, reason = "a line for each operation")]
 fn rows() -> Vec<PermissionRow> {
-    let row = |method, path, allowed, scope, status, body| PermissionRow { method, path, allowed_roles: allowed, scope, status, body };
+    let row = |method, path, allowed, scope, status, body| PermissionRow {
+        method,
+        path,
+        allowed_roles: allowed,
+        scope,
+        status,
+        body,
+    };
     let none = || Value::Null;
     let label = || json!({ "name": "test" });
     let client = || json!({ "client_name": "A client", "grant_types": ["client_credentials"] });
@@ -243,7 +250,11 @@ async fn each_operation_admits_the_same_callers_as_indigo_iam() {
             } else {
                 let (status, error) = expected_denial(by);
                 assert_eq!((response.status, response.json()["error"].as_str()), (status, Some(error)), "{described}");
-                assert_eq!(response.headers.contains_key("www-authenticate"), !matches!(by, TestCaller::Session(_)), "{described}");
+                assert_eq!(
+                    response.headers.contains_key("www-authenticate"),
+                    !matches!(by, TestCaller::Session(_)),
+                    "{described}"
+                );
             }
         }
     }

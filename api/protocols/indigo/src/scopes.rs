@@ -8,9 +8,9 @@ use woad_http::IamError;
 use woad_identity::access::Permission;
 use woad_identity::realm_scope::{self, NewRealmScope, RealmScopeId};
 use woad_identity::scope::system::SYSTEM_SCOPES;
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 
-use crate::operation::{IamCall, EmptyResponse, MemberCall, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
 
 /// The offset added to the ID of a realm's custom scope. It leaves room for the system scopes of later releases.
 const CUSTOM_ID_OFFSET: u64 = 1_000;
@@ -100,7 +100,10 @@ fn load_scopes(call: &MemberCall, read: &impl Read) -> Result<Vec<(ScopeView, Op
 }
 
 /// Loads the scope whose ID is in the path.
-fn load_scope(call: &MemberCall, read: &impl Read) -> Result<(ScopeView, Option<RealmScopeId>), HandlerError<IamError>> {
+fn load_scope(
+    call: &MemberCall,
+    read: &impl Read,
+) -> Result<(ScopeView, Option<RealmScopeId>), HandlerError<IamError>> {
     let id = call.path_param(0).parse::<u64>().ok();
     let found = load_scopes(call, read)?.into_iter().find(|(scope, _)| Some(scope.id) == id);
     Ok(found.ok_or_else(|| IamError::not_found("Scope id not found"))?)
@@ -165,10 +168,11 @@ async fn delete(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
             (scope, Some(id)) if scope.id > CUSTOM_ID_OFFSET => {
                 Ok(realm_scope::delete(tx, call.realm_id(), id, &call.caller).into_result()?)
             }
-            (scope, _) => {
-                Err(IamError::bad_request(format!("Every installation has the scope {}: it can't be removed", scope.value))
-                    .into())
-            }
+            (scope, _) => Err(IamError::bad_request(format!(
+                "Every installation has the scope {}: it can't be removed",
+                scope.value
+            ))
+            .into()),
         }
     });
     done.await.map(|_| EmptyResponse)

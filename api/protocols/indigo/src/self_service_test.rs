@@ -6,7 +6,7 @@ use woad_identity::client::ClientPatch;
 use woad_identity::user::{self, CertificateIdentity, NewCertificate, Provenance};
 use woad_test_realm::vo;
 
-use crate::testing::{TestCaller, MIRA, Fixture};
+use crate::testing::{Fixture, MIRA, TestCaller};
 
 #[tokio::test]
 async fn client_sees_only_user_data_covered_by_its_scopes() {

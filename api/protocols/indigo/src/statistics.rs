@@ -3,7 +3,7 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_http::{IamError, PublicCall, HttpRequestError, Services, UnavailableError};
+use woad_http::{HttpRequestError, IamError, PublicCall, Services, UnavailableError};
 use woad_identity::Caller;
 use woad_identity::access::{self, Permission};
 

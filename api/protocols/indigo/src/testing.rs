@@ -6,13 +6,13 @@ use std::ops::Deref;
 use axum::Router;
 use prometheus::Registry;
 use serde_json::{Value, json};
-use woad_http::{Metrics, Services, ErrorFormat, middleware};
+use woad_http::{ErrorFormat, Metrics, Services, middleware};
 use woad_identity::client::{ClientPatch, NewClient};
 use woad_identity::group::{self, NewGroup};
-use woad_identity::role::{self, RoleHolder, Role};
+use woad_identity::role::{self, Role, RoleHolder};
 use woad_identity::user::{self, Authority, Provenance};
 use woad_identity::{Caller, ClientId, GroupId, UserId};
-use woad_test_realm::{TestResponse, TestRealm, call, cheap_password_hash, vo};
+use woad_test_realm::{TestRealm, TestResponse, call, cheap_password_hash, vo};
 
 /// The test users, named after their roles.
 pub(crate) const ADMIN: UserId = UserId([0x1a; 16]);
@@ -24,8 +24,7 @@ pub(crate) const MIRA: UserId = UserId([0x1e; 16]);
 pub(crate) const AUDITOR: UserId = UserId([0x1f; 16]);
 pub(crate) const USER_ADMIN: UserId = UserId([0x3a; 16]);
 pub(crate) const CLIENT_ADMIN: UserId = UserId([0x3b; 16]);
-const USERS: [(UserId, &str); 5] =
-    [(ADMIN, "ada"), (READER, "robin"), (MANAGER, "max"), (USER, "pat"), (MIRA, "mira")];
+const USERS: [(UserId, &str); 5] = [(ADMIN, "ada"), (READER, "robin"), (MANAGER, "max"), (USER, "pat"), (MIRA, "mira")];
 /// Users with roles that INDIGO IAM does not have. [`Fixture::with_roles`] creates them.
 const USERS_WITH_ROLES: [(UserId, &str, Role); 3] = [
     (AUDITOR, "audrey", Role::Auditor),
@@ -109,10 +108,20 @@ impl Fixture {
             grant_types: Some(vec!["client_credentials".into()]),
             ..ClientPatch::default()
         };
-        self.insert_client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
+        self.insert_client(
+            "vo",
+            &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false },
+        );
     }
 
-    pub(crate) async fn send(&self, caller: TestCaller, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> TestResponse {
+    pub(crate) async fn send(
+        &self,
+        caller: TestCaller,
+        method: &str,
+        path: &str,
+        headers: &[(&str, &str)],
+        body: &str,
+    ) -> TestResponse {
         let mut all: Vec<(&str, String)> = headers.iter().map(|(name, value)| (*name, (*value).to_owned())).collect();
         match caller {
             TestCaller::Anonymous => {}
@@ -120,7 +129,9 @@ impl Fixture {
                 all.push(("cookie", format!("__Host-woad={}", self.sign_in_user(lookup_user_name(id)).reveal())));
                 all.push(("sec-fetch-site", "same-origin".into()));
             }
-            TestCaller::ClientToken(scopes) => all.push(("authorization", format!("Bearer {}", self.issue_robot_token(None, scopes, &[])))),
+            TestCaller::ClientToken(scopes) => {
+                all.push(("authorization", format!("Bearer {}", self.issue_robot_token(None, scopes, &[]))))
+            }
             TestCaller::UserToken(id, scopes) => {
                 all.push(("authorization", format!("Bearer {}", self.issue_robot_token(Some(id), scopes, &[]))));
             }

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use allocation_counter::{AllocationInfo, measure};
 use tokio::runtime::{Builder, Runtime};
 
-use crate::testing::{TestResponse, Fixture};
+use crate::testing::{Fixture, TestResponse};
 
 /// The allocation budget (count, bytes) of a client credentials token request, including sending the request and
 /// reading the response. The count varies by one: the crypto provider first encodes an ES256 signature in 70 to 72
@@ -34,7 +34,10 @@ const fn accepted_range(budget: u64) -> RangeInclusive<u64> {
 fn assert_within_budget(label: &str, measured: AllocationInfo, (count, bytes): (u64, u64)) {
     let measured = (measured.count_total, measured.bytes_total);
     let is_within_budget = accepted_range(count).contains(&measured.0) && accepted_range(bytes).contains(&measured.1);
-    assert!(is_within_budget, "{label}: (allocations, bytes) {measured:?}, not within a tenth below ({count}, {bytes})");
+    assert!(
+        is_within_budget,
+        "{label}: (allocations, bytes) {measured:?}, not within a tenth below ({count}, {bytes})"
+    );
 }
 
 fn runtime() -> Runtime {

@@ -12,7 +12,7 @@ use woad_http::limits::AUTH_FAILURE_LIMITS;
 use woad_identity::ClientId;
 use woad_identity::client::{ASSERTION_TYPE, ClientPatch, NewClient};
 
-use crate::testing::{TestResponse, FORM_CONTENT_TYPE, HOST_NAME, NOW_MS, OAuthErrorExt, Fixture, send};
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, HOST_NAME, NOW_MS, OAuthErrorExt, TestResponse, send};
 
 pub(crate) const GRANT: &str = "grant_type=client_credentials&scope=openid";
 
@@ -49,7 +49,9 @@ pub(crate) fn register(fixture: &Fixture, id: &str, fields: &Value) {
     });
     patch.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
     let fields: ClientPatch = serde_json::from_value(patch).unwrap();
-    fixture.realm.insert_client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
+    fixture
+        .realm
+        .insert_client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
 }
 
 pub(crate) async fn post(fixture: &Fixture, path: &str, form: &str) -> TestResponse {
@@ -66,7 +68,10 @@ async fn assertion_is_single_use_across_endpoints() {
     );
     let token = fixture.obtain_client_token("reader", "").await;
     // The client's last use is recorded once a day.
-    assert_eq!(post(&fixture, "/token", &format!("{GRANT}{}", service.assertion_params("signer", "first"))).await.status, 200);
+    assert_eq!(
+        post(&fixture, "/token", &format!("{GRANT}{}", service.assertion_params("signer", "first"))).await.status,
+        200
+    );
     let endpoints = [
         ("/token", GRANT.to_owned()),
         ("/introspect", format!("token={token}")),
@@ -133,7 +138,8 @@ async fn invalid_assertions_are_throttled_like_wrong_secrets() {
     );
     let from = async |address: &str, assertion: &str| {
         let peer = Peer::Tcp(format!("{address}:4711").parse().unwrap());
-        let request = Request::post("/token").header("host", HOST_NAME).header("content-type", FORM_CONTENT_TYPE).extension(peer);
+        let request =
+            Request::post("/token").header("host", HOST_NAME).header("content-type", FORM_CONTENT_TYPE).extension(peer);
         send(&fixture.router, request.body(Body::from(format!("{GRANT}{assertion}"))).unwrap()).await.status
     };
     let (home, elsewhere) = ("198.51.100.1", "203.0.113.1");

@@ -1,11 +1,11 @@
 //! Tests of what clients receive for users who must sign the acceptable use policy.
 
 use serde_json::json;
-use woad_identity::aup::{self, SignatureRenewal, AupPatch};
+use woad_identity::aup::{self, AupPatch, SignatureRenewal};
 use woad_identity::{Caller, RealmId};
 
-use crate::user_testing::{WEB, WEB_SCOPES};
 use crate::testing::{ANNA, Fixture};
+use crate::user_testing::{WEB, WEB_SCOPES};
 
 #[tokio::test]
 async fn no_tokens_are_issued_for_user_who_must_sign_the_aup() {

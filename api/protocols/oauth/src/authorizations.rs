@@ -4,14 +4,19 @@
 use axum::Json;
 use http::StatusCode;
 use raft_store_core::{Freshness, View};
-use woad_http::{OAuthErrorCode, OAuthError, QueryCall, Services};
+use woad_http::{OAuthError, OAuthErrorCode, QueryCall, Services};
 use woad_identity_sources::endpoint::{EndpointError, EndpointResponse, build_response};
 
 use crate::client_auth::authenticate_client;
 
-pub(crate) async fn handle(services: Services, QueryCall(call): QueryCall) -> Result<Json<EndpointResponse>, OAuthError> {
-    let userid =
-        call.form.get("userid").ok_or_else(|| OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: userid"))?;
+pub(crate) async fn handle(
+    services: Services,
+    QueryCall(call): QueryCall,
+) -> Result<Json<EndpointResponse>, OAuthError> {
+    let userid = call
+        .form
+        .get("userid")
+        .ok_or_else(|| OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: userid"))?;
     let query = |view: &View<'_>| match authenticate_client(view, &call)? {
         Ok((realm, client)) => build_response(view, &realm.key, &client, userid).map(Ok),
         Err(auth_error) => Ok(Err(auth_error)),
@@ -20,7 +25,9 @@ pub(crate) async fn handle(services: Services, QueryCall(call): QueryCall) -> Re
     services.count_call(&call);
     match result {
         Ok(Ok(result)) => Ok(Json(result)),
-        Ok(Err(denial @ EndpointError::NotAllowed)) => Err(OAuthError::new(OAuthErrorCode::AccessDenied, denial.to_string())),
+        Ok(Err(denial @ EndpointError::NotAllowed)) => {
+            Err(OAuthError::new(OAuthErrorCode::AccessDenied, denial.to_string()))
+        }
         Ok(Err(denial @ EndpointError::UserNotFound)) => {
             Err(OAuthError::new(OAuthErrorCode::InvalidRequest, denial.to_string()).with_status(StatusCode::NOT_FOUND))
         }

@@ -12,9 +12,9 @@ use woad_identity::consent::ConsentDuration;
 
 use crate::assertion_test::GRANT;
 use crate::certificate_test;
-use crate::user_testing::{APP, VERIFIER, WEB, WEB_SCOPES};
 use crate::signing_testing::{ClientKey, merge_json};
-use crate::testing::{TestResponse, FORM_CONTENT_TYPE, HOST_NAME, NOW_MS, OAuthErrorExt, Fixture, basic, secret};
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, HOST_NAME, NOW_MS, OAuthErrorExt, TestResponse, basic, secret};
+use crate::user_testing::{APP, VERIFIER, WEB, WEB_SCOPES};
 
 const NOW: u64 = NOW_MS / 1000;
 
@@ -32,7 +32,10 @@ impl ClientKey {
         static COUNTER: AtomicU32 = AtomicU32::new(0);
         let jti = COUNTER.fetch_add(1, Ordering::Relaxed).to_string();
         let defaults = json!({"jti": jti, "htm": "POST", "htu": format!("https://{HOST_NAME}/token"), "iat": NOW});
-        self.sign(&merge_json(json!({"typ": "dpop+jwt", "alg": "ES256", "jwk": self.jwk}), header), &merge_json(defaults, claims))
+        self.sign(
+            &merge_json(json!({"typ": "dpop+jwt", "alg": "ES256", "jwk": self.jwk}), header),
+            &merge_json(defaults, claims),
+        )
     }
 
     fn proof(&self) -> String {
@@ -80,7 +83,10 @@ async fn bound_token_requires_fresh_proof_of_its_key() {
     let tokens = fixture.bound_tokens("web", &key).await;
     let token = string_field(&tokens, "access_token");
     let introspection = fixture.introspect(token).await;
-    assert_eq!((&introspection["token_type"], &introspection["cnf"]), (&json!("DPoP"), &json!({"jkt": key.thumbprint()})));
+    assert_eq!(
+        (&introspection["token_type"], &introspection["cnf"]),
+        (&json!("DPoP"), &json!({"jkt": key.thumbprint()}))
+    );
 
     let ask = async |scheme: &str, token: &str, proof: Option<&str>| {
         let authorization = format!("{scheme} {token}");
@@ -148,7 +154,7 @@ async fn proof_replay_is_detected_on_every_node_while_it_is_valid() {
     assert_eq!(fixture.post_with_proofs("/token", "reader", GRANT, &[&ahead]).await.status, 200);
     fixture.router =
         crate::router(Services::new(fixture.store(), Metrics::register(&prometheus::Registry::new()).unwrap()));
-    for (seconds, expected) in [(119, "was used before"), (1, "within a minute")] {
+    for (seconds, expected) in [(119, "was already used"), (1, "within a minute")] {
         fixture.advance_time(Duration::from_secs(seconds));
         let response = fixture.post_with_proofs("/token", "reader", GRANT, &[&ahead]).await;
         assert!(response.status == 400 && response.text.contains(expected), "{}", response.text);
@@ -159,12 +165,17 @@ async fn proof_replay_is_detected_on_every_node_while_it_is_valid() {
 async fn proof_is_consumed_without_other_writes_but_not_by_unauthenticated_callers() {
     let (fixture, key) = (Fixture::with_user(), ClientKey::new());
     fixture.update_client("web", json!({"reuse_refresh_token": true}));
-    let form =
-        format!("grant_type=refresh_token&refresh_token={}", string_field(&fixture.bound_tokens("web", &key).await, "refresh_token"));
+    let form = format!(
+        "grant_type=refresh_token&refresh_token={}",
+        string_field(&fixture.bound_tokens("web", &key).await, "refresh_token")
+    );
     // A client that authenticates may change its key.
     let proof = ClientKey::new().proof();
     assert_eq!(fixture.post_with_proofs("/token", "web", &form, &[&proof]).await.status, 200);
-    assert_eq!(fixture.post_with_proofs("/token", "web", &form, &[&proof]).await.error(), (400, "invalid_dpop_proof".to_owned()));
+    assert_eq!(
+        fixture.post_with_proofs("/token", "web", &form, &[&proof]).await.error(),
+        (400, "invalid_dpop_proof".to_owned())
+    );
     let before = fixture.revision();
     for form in [GRANT, "grant_type=refresh_token&refresh_token=x"] {
         assert_eq!(fixture.post_with_proofs("/token", "app", form, &[&key.proof()]).await.status, 400);
@@ -175,12 +186,16 @@ async fn proof_is_consumed_without_other_writes_but_not_by_unauthenticated_calle
 #[tokio::test]
 async fn public_client_refresh_token_is_bound_and_thief_cannot_use_or_revoke_it() {
     let (fixture, key) = (Fixture::with_user(), ClientKey::new());
-    let refresh = |tokens: &Value| format!("grant_type=refresh_token&refresh_token={}", string_field(tokens, "refresh_token"));
+    let refresh =
+        |tokens: &Value| format!("grant_type=refresh_token&refresh_token={}", string_field(tokens, "refresh_token"));
     let first = refresh(&fixture.bound_tokens("app", &key).await);
     let second = refresh(&fixture.post_with_proofs("/token", "app", &first, &[&key.proof()]).await.json());
     for form in [&first, &second] {
         for proofs in [&[][..], &[ClientKey::new().proof().as_str()]] {
-            assert_eq!(fixture.post_with_proofs("/token", "app", form, proofs).await.error(), (400, "invalid_grant".to_owned()));
+            assert_eq!(
+                fixture.post_with_proofs("/token", "app", form, proofs).await.error(),
+                (400, "invalid_grant".to_owned())
+            );
         }
     }
     assert_eq!(fixture.post_with_proofs("/token", "app", &second, &[&key.proof()]).await.status, 200);
@@ -200,7 +215,8 @@ async fn code_is_bound_to_key_from_request_or_par_proof() {
     for query in [pushed, format!("{WEB}&dpop_jkt={}", key.thumbprint())] {
         let code = fixture.authorize(&query, Some(&cookie)).await.redirect_parameter("code").unwrap();
         let form = format!("grant_type=authorization_code&code={code}&redirect_uri=https://rp.example/cb");
-        for (proofs, status) in [(&[][..], 400), (&[ClientKey::new().proof().as_str()], 400), (&[key.proof().as_str()], 200)]
+        for (proofs, status) in
+            [(&[][..], 400), (&[ClientKey::new().proof().as_str()], 400), (&[key.proof().as_str()], 200)]
         {
             assert_eq!(fixture.post_with_proofs("/token", "web", &form, proofs).await.status, status);
         }
@@ -239,15 +255,19 @@ async fn bound_token_is_exchanged_only_with_its_proof() {
 async fn certificate_bound_token_is_valid_only_with_that_certificate() {
     let mut fixture = Fixture::with_user();
     fixture.update_client("web", json!({"tls_client_certificate_bound_access_tokens": true}));
-    let (plain, own) = (fixture.router.clone(), certificate_test::load_chain(&certificate_test::testdata_dir().join("alice.pem")));
-    let with = |chain: &[_]| plain.clone().layer(axum::Extension(woad_http::ClientCertChain::from_handshake(Some(chain))));
+    let (plain, own) =
+        (fixture.router.clone(), certificate_test::load_chain(&certificate_test::testdata_dir().join("alice.pem")));
+    let with =
+        |chain: &[_]| plain.clone().layer(axum::Extension(woad_http::ClientCertChain::from_handshake(Some(chain))));
     fixture.router = with(&own);
     let tokens = fixture.obtain_user_tokens().await;
     let token = string_field(&tokens, "access_token");
     assert_eq!(tokens["token_type"], "Bearer");
     assert_eq!(fixture.introspect(token).await["cnf"], json!({"x5t#S256": hash(&own[0])}));
     assert_eq!(fixture.userinfo(token).await.status, 200);
-    for router in [with(&certificate_test::load_chain(&certificate_test::testdata_dir().join("proxy.pem"))), plain.clone()] {
+    for router in
+        [with(&certificate_test::load_chain(&certificate_test::testdata_dir().join("proxy.pem"))), plain.clone()]
+    {
         fixture.router = router;
         assert_eq!(fixture.userinfo(token).await.error(), (401, "invalid_token".to_owned()));
     }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use axum::Extension;
 use serde_json::json;
-use woad_grid_certificates::{ExpiredCrlPolicy, CaTrustStore};
-use woad_http::{ClientCertificates, ClientCertChain, ClientCertValidator, Metrics, Services};
+use woad_grid_certificates::{CaTrustStore, ExpiredCrlPolicy};
+use woad_http::{ClientCertChain, ClientCertValidator, ClientCertificates, Metrics, Services};
 use woad_identity::group::{self, NewGroup};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::user::{self, CertificateIdentity, NewCertificate, Provenance};
@@ -15,7 +15,7 @@ use woad_test_realm::vo;
 
 use crate::assertion_test::{GRANT, post, register};
 use crate::exchange_test;
-use crate::testing::{ANNA, HOST_NAME, OAuthErrorExt, Fixture};
+use crate::testing::{ANNA, Fixture, HOST_NAME, OAuthErrorExt};
 
 pub(crate) fn testdata_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../web/pages/testdata")
@@ -23,7 +23,12 @@ pub(crate) fn testdata_dir() -> PathBuf {
 
 /// Returns a fixture whose connections present the certificate chain in `file`.
 fn fixture_with_certificate(file: &str) -> Fixture {
-    let trust = CaTrustStore::open(&testdata_dir().join("authorities"), ExpiredCrlPolicy::Use, rustls::pki_types::UnixTime::now()).unwrap();
+    let trust = CaTrustStore::open(
+        &testdata_dir().join("authorities"),
+        ExpiredCrlPolicy::Use,
+        rustls::pki_types::UnixTime::now(),
+    )
+    .unwrap();
     let trust = Arc::new(trust);
     let validator = ClientCertValidator::new(Arc::new(move || Some(Arc::clone(&trust))), Arc::new(|_| {}));
     let mut fixture = Fixture::new();
@@ -74,7 +79,8 @@ fn fixture_with_linked_certificate(file: &str) -> Fixture {
     let alice = load_chain(&testdata_dir().join("alice.pem")).remove(0);
     let identity = CertificateIdentity::from_presented(&alice).unwrap();
     let new = NewCertificate { identity, label: "Grid".into(), primary: true };
-    fixture.run_operation(|tx| user::add_certificate(tx, &vo(), ANNA, &new, Provenance::Administrator, &Caller::system()));
+    fixture
+        .run_operation(|tx| user::add_certificate(tx, &vo(), ANNA, &new, Provenance::Administrator, &Caller::system()));
     let grants = ["urn:ietf:params:oauth:grant-type:token-exchange", "refresh_token"];
     let fields = json!({"grant_types": grants, "token_endpoint_auth_method": "none",
         "scope": "openid storage.read:/ offline_access", "allow_introspection": false});
@@ -103,7 +109,12 @@ async fn other_certificates_are_rejected_with_a_reason() {
     for (fixture, extra, error, reason) in [
         (fixture_with_linked_certificate("revoked.pem"), "", "invalid_request", "revoked"),
         (fixture_with_linked_certificate("limited.pem"), "", "invalid_request", "limited proxy"),
-        (fixture_with_linked_certificate("alice.pem"), "&subject_token=x", "invalid_request", "subject_token must be left out"),
+        (
+            fixture_with_linked_certificate("alice.pem"),
+            "&subject_token=x",
+            "invalid_request",
+            "subject_token must be left out",
+        ),
         (fixture_with_linked_certificate("alice.pem"), "&actor_token=x", "invalid_request", "actor_token"),
         (fixture_with_linked_certificate("alice.pem"), "&scope=email", "invalid_scope", "'email' not allowed"),
         (none, "", "invalid_request", "mtls_endpoint_aliases"),

@@ -1,7 +1,7 @@
 //! Authentication of the client that sent a request.
 
-use raft_store_core::{AbortError, StoreResponse, Read, StoreError, StoredRecord, Tx, TxDecision};
-use woad_http::{ClientCall, OAuthErrorCode, OAuthError, AUTH_FAILURE_EVENT, Services};
+use raft_store_core::{AbortError, Read, StoreError, StoreResponse, StoredRecord, Tx, TxDecision};
+use woad_http::{AUTH_FAILURE_EVENT, ClientCall, OAuthError, OAuthErrorCode, Services};
 use woad_identity::binding::{self, DpopError};
 use woad_identity::client::{AuthenticatedClient, ClientAuthError, authenticate, authenticate_once};
 use woad_identity::realm::{self, Realms};
@@ -55,7 +55,9 @@ impl ClientCheckError {
             Self::Auth(ClientAuthError::Suspended) => {
                 OAuthError::new(OAuthErrorCode::InvalidClient, format!("Client {client_id} is suspended"))
             }
-            Self::Auth(ClientAuthError::Assertion(error)) => OAuthError::new(OAuthErrorCode::InvalidClient, error.to_string()),
+            Self::Auth(ClientAuthError::Assertion(error)) => {
+                OAuthError::new(OAuthErrorCode::InvalidClient, error.to_string())
+            }
             Self::Auth(_) | Self::Proof(_) | Self::RealmNotFound => {
                 OAuthError::new(OAuthErrorCode::InvalidClient, "Bad client credentials")
             }
@@ -67,7 +69,10 @@ impl ClientCheckError {
 pub(crate) type RealmClient = (StoredRecord<Realms>, AuthenticatedClient);
 
 /// Authenticates the call's client in the operation's own view. Rejects single-use credentials.
-pub(crate) fn authenticate_client(read: &impl Read, call: &ClientCall) -> Result<Result<RealmClient, ClientCheckError>, AbortError> {
+pub(crate) fn authenticate_client(
+    read: &impl Read,
+    call: &ClientCall,
+) -> Result<Result<RealmClient, ClientCheckError>, AbortError> {
     let Some(realm) = realm::get(read, &call.realm.key)? else { return Ok(Err(ClientCheckError::RealmNotFound)) };
     Ok(match authenticate(read, &realm.key, &call.credentials.to_presented())? {
         Ok(client) => {
@@ -80,7 +85,10 @@ pub(crate) fn authenticate_client(read: &impl Read, call: &ClientCall) -> Result
 
 /// Authenticates the call's client in a transaction, which records the use of single-use credentials and of the DPoP
 /// proof.
-fn authenticate_client_once(tx: &mut Tx<'_>, call: &ClientCall) -> Result<Result<RealmClient, ClientCheckError>, AbortError> {
+fn authenticate_client_once(
+    tx: &mut Tx<'_>,
+    call: &ClientCall,
+) -> Result<Result<RealmClient, ClientCheckError>, AbortError> {
     let Some(realm) = realm::get(tx, &call.realm.key)? else { return Ok(Err(ClientCheckError::RealmNotFound)) };
     let client = match authenticate_once(tx, &realm, &call.credentials.to_presented())? {
         Ok(client) => client,
@@ -147,7 +155,11 @@ pub(crate) async fn read_with_single_use_credentials<T: Send, E: From<ClientChec
         Ok(match authenticate_client_once(tx, call)? {
             Ok(authenticated) => {
                 let result = operation(tx, &authenticated)?;
-                if consumes_credentials(call, &result) { TxDecision::Commit(result) } else { TxDecision::NoWrite(result) }
+                if consumes_credentials(call, &result) {
+                    TxDecision::Commit(result)
+                } else {
+                    TxDecision::NoWrite(result)
+                }
             }
             Err(error) => TxDecision::NoWrite(Err(error.into())),
         })

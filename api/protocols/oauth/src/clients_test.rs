@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 use woad_identity::ClientId;
 use woad_identity::client::{ClientPatch, NewClient};
 
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, OAuthErrorExt, TestResponse, basic, secret};
 use crate::user_testing::{APP, VERIFIER, WEB, WEB_SCOPES};
-use crate::testing::{TestResponse, FORM_CONTENT_TYPE, OAuthErrorExt, Fixture, basic, secret};
 
 const GRANT: &str = "grant_type=client_credentials";
 
@@ -67,7 +67,10 @@ async fn public_client_may_send_empty_secret() {
     let empty = basic("web", "");
     for client in [&empty, &empty_secret] {
         let requested = post(&fixture, "/token", Some(client), GRANT).await;
-        assert_ne!(requested.status, 200, "whoever has a secret must show it, and a public client has no token of its own");
+        assert_ne!(
+            requested.status, 200,
+            "whoever has a secret must show it, and a public client has no token of its own"
+        );
     }
 }
 

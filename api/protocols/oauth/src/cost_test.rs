@@ -1,11 +1,11 @@
 //! Tests of the cost of requests: their state reads and the size of their transactions. The numbers are exact and the
 //! same on every machine: changing one here means that every such request has a different cost.
 
-use raft_store_core::memory::{ReadCounts, EntrySize};
+use raft_store_core::memory::{EntrySize, ReadCounts};
 use serde_json::Value;
 
+use crate::testing::{Fixture, TestResponse};
 use crate::user_testing::{WEB, WEB_SCOPES};
-use crate::testing::{TestResponse, Fixture};
 
 fn string_field(tokens: &Value, name: &str) -> String {
     tokens[name].as_str().unwrap().to_owned()

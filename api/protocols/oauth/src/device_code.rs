@@ -6,10 +6,10 @@ use axum::response::{IntoResponse, Response};
 use raft_store_core::{AbortError, StoreError, Tx, TxDecision};
 use serde::Serialize;
 use woad_http::services::RandomError;
-use woad_http::{ClientCall, OAuthErrorCode, DeviceCodeStep, OAuthError, Services, UnavailableError};
+use woad_http::{ClientCall, DeviceCodeStep, OAuthError, OAuthErrorCode, Services, UnavailableError};
 use woad_identity::authorize::{AuthorizationRequest, AuthorizeError};
 use woad_identity::client::{AuthMethod, ClientAuthError};
-use woad_identity::device::{self, DeviceAuthorizationError, DeviceAuthorization, DeviceSeed, INTERVAL_SECONDS};
+use woad_identity::device::{self, DeviceAuthorization, DeviceAuthorizationError, DeviceSeed, INTERVAL_SECONDS};
 use woad_identity::discovery::{DEVICE_PATH, endpoint_url};
 use woad_identity::token::IssueTokenError;
 use woad_identity::{Caller, ClientId, realm};
@@ -40,8 +40,12 @@ impl DeviceCodeError {
                 map_issue_denial(&IssueTokenError::ClientSuspended, client_id)
             }
             Self::Client(auth_error) => auth_error.into_oauth_error(client_id),
-            Self::Request(AuthorizeError::InvalidScope(_)) => OAuthError::new(OAuthErrorCode::InvalidScope, description),
-            Self::Request(AuthorizeError::InvalidTarget(_)) => OAuthError::new(OAuthErrorCode::InvalidTarget, description),
+            Self::Request(AuthorizeError::InvalidScope(_)) => {
+                OAuthError::new(OAuthErrorCode::InvalidScope, description)
+            }
+            Self::Request(AuthorizeError::InvalidTarget(_)) => {
+                OAuthError::new(OAuthErrorCode::InvalidTarget, description)
+            }
             Self::Request(_) => OAuthError::new(OAuthErrorCode::InvalidRequest, description),
             Self::Rejected(DeviceAuthorizationError::Denied(denial)) => map_issue_denial(&denial, client_id),
             Self::Rejected(DeviceAuthorizationError::UserCodesExhausted) => UnavailableError::BUSY.into(),
@@ -104,7 +108,8 @@ fn begin_authorization(
 async fn issue_codes(services: &Services, call: &ClientCall) -> Result<Response, DeviceCodeError> {
     let user_codes = [services.random()?, services.random()?, services.random()?, services.random()?];
     let seed = DeviceSeed { device_code: services.random()?, user_codes };
-    let outcome = services.store.transact(&call.context.store_request(), |tx| begin_authorization(tx, call, &seed)).await?;
+    let outcome =
+        services.store.transact(&call.context.store_request(), |tx| begin_authorization(tx, call, &seed)).await?;
     let authorization = outcome.value?;
     services.metrics.record_device_code(DeviceCodeStep::Requested);
     Ok(DeviceAuthorizationResponse::respond(&call.realm.row.issuer, &authorization))

@@ -14,7 +14,7 @@ use woad_identity::scope::ScopeList;
 use woad_identity::{Caller, realm, session};
 use woad_test_realm::vo;
 
-use crate::testing::{ANNA, TestResponse, FORM_CONTENT_TYPE, OAuthErrorExt, Fixture, basic};
+use crate::testing::{ANNA, FORM_CONTENT_TYPE, Fixture, OAuthErrorExt, TestResponse, basic};
 
 const DEVICE: &str = "urn:ietf:params:oauth:grant-type:device_code";
 const SCOPES: &str = "openid profile offline_access";
@@ -94,13 +94,21 @@ async fn approved_device_gets_tokens() {
         assert_eq!(fixture.poll(client, &code).await.error(), (400, "slow_down".to_owned()));
         fixture.decide_device_request(&codes, true);
         let response = fixture.poll(client, &code).await;
-        assert_eq!(response.status, 200, "an approved code gives its tokens however fast it is polled: {}", response.text);
+        assert_eq!(
+            response.status, 200,
+            "an approved code gives its tokens however fast it is polled: {}",
+            response.text
+        );
         let tokens = response.json();
         assert_eq!(string_field(&tokens, "scope"), SCOPES);
         let told = fixture.userinfo(&string_field(&tokens, "access_token")).await.json();
         assert_eq!(string_field(&told, "sub"), ANNA.to_string());
         let again = fixture.poll(client, &code).await.json();
-        assert_eq!(string_field(&again, "refresh_token"), string_field(&tokens, "refresh_token"), "one family, also for a lost answer");
+        assert_eq!(
+            string_field(&again, "refresh_token"),
+            string_field(&tokens, "refresh_token"),
+            "one family, also for a lost answer"
+        );
         let refreshed = fixture.refresh(client, &string_field(&tokens, "refresh_token"), "").await;
         assert_eq!(refreshed.status, 200, "{}", refreshed.text);
         assert!(refreshed.json()["id_token"].is_string() && refreshed.json()["refresh_token"].is_string());
@@ -168,7 +176,11 @@ async fn rejected_device_requests_report_the_reason() {
 #[tokio::test]
 async fn device_is_told_to_keep_polling_without_quorum() {
     let mut fixture = Fixture::with_devices();
-    let (pending, approved, denied) = (fixture.request_device_codes("web").await, fixture.request_device_codes("web").await, fixture.request_device_codes("web").await);
+    let (pending, approved, denied) = (
+        fixture.request_device_codes("web").await,
+        fixture.request_device_codes("web").await,
+        fixture.request_device_codes("web").await,
+    );
     fixture.decide_device_request(&approved, true);
     fixture.decide_device_request(&denied, false);
     let router = fixture.router.clone();

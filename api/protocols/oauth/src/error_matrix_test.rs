@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use woad_identity::client::registration::REGISTRATIONS_PER_HOUR;
 use woad_identity::client::{ASSERTION_TYPE, ClientPatch};
 use woad_identity::device::{UserCode, approve};
-use woad_identity::exchange::policy::{ExchangePolicyFields, ClientSelector, create};
+use woad_identity::exchange::policy::{ClientSelector, ExchangePolicyFields, create};
 use woad_identity::policy::PolicyRule;
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::scope::ScopeList;
@@ -19,8 +19,8 @@ use woad_identity::{Caller, session};
 use woad_test_realm::vo;
 
 use crate::assertion_test::{GRANT, post, register};
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, HOST_NAME, NOW_MS, OAuthErrorExt, TestResponse, basic, secret};
 use crate::user_testing::{APP, WEB, WEB_SCOPES};
-use crate::testing::{TestResponse, FORM_CONTENT_TYPE, HOST_NAME, NOW_MS, OAuthErrorExt, Fixture, basic, secret};
 
 const DEVICE: &str = "urn:ietf:params:oauth:grant-type:device_code";
 const EXCHANGE: &str = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Atoken-exchange";
@@ -87,7 +87,8 @@ async fn unsigned_token_is_rejected_everywhere() {
         let told = fixture.userinfo(&forged).await;
         assert_eq!(told.error(), (401, "invalid_token".to_owned()), "{forged}");
         assert!(told.header("www-authenticate").contains("error=\"invalid_token\""), "{forged}");
-        let exchanged = fixture.post_form("/token", "fts", &format!("{EXCHANGE}&subject_token={forged}&scope=openid")).await;
+        let exchanged =
+            fixture.post_form("/token", "fts", &format!("{EXCHANGE}&subject_token={forged}&scope=openid")).await;
         assert_eq!(exchanged.error(), (400, "invalid_request".to_owned()), "{forged}");
         assert_eq!(fixture.post_form("/revoke", "web", &format!("token={forged}")).await.status, 200, "{forged}");
     }
@@ -146,10 +147,15 @@ async fn each_rejected_exchange_has_its_error_code() {
     fixture.insert_realm("other", "other.example");
     fixture.create_client("other", "reader");
     let authorization = basic("reader", &secret("reader"));
-    let elsewhere = [("host", "other.example"), ("authorization", &*authorization), (CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
+    let elsewhere =
+        [("host", "other.example"), ("authorization", &*authorization), (CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
     let foreign = fixture.call("POST", "/token", &elsewhere, "grant_type=client_credentials").await.json();
-    let (ended, live) = (fixture.obtain_client_token("reader", "&expires_in=60").await, fixture.obtain_client_token("reader", "").await);
-    let (own, others) = (fixture.obtain_client_token("fts", "").await, fixture.obtain_client_token("watcher", "").await);
+    let (ended, live) = (
+        fixture.obtain_client_token("reader", "&expires_in=60").await,
+        fixture.obtain_client_token("reader", "").await,
+    );
+    let (own, others) =
+        (fixture.obtain_client_token("fts", "").await, fixture.obtain_client_token("watcher", "").await);
     fixture.advance_time(Duration::from_secs(60));
 
     let exchange = async |subject: &str, more: &str| {
@@ -196,7 +202,12 @@ async fn authorization_errors_are_returned_by_redirect() {
         (format!("{WEB}&request_uri=https%3A%2F%2Frp.example%2Frequest"), "request_uri_not_supported"),
     ] {
         let response = fixture.authorize(&query, Some(&cookie)).await;
-        assert!(response.location().contains(".example/cb?error="), "{query}: {} {}", response.status, response.location());
+        assert!(
+            response.location().contains(".example/cb?error="),
+            "{query}: {} {}",
+            response.status,
+            response.location()
+        );
         let told = ["error", "state", "iss", "code"].map(|name| response.redirect_parameter(name));
         let issuer = format!("https://{HOST_NAME}/");
         assert_eq!(told, [Some(error.to_owned()), Some("s1".to_owned()), Some(issuer), None], "{query}");
@@ -207,7 +218,8 @@ async fn authorization_errors_are_returned_by_redirect() {
 async fn client_credentials_grant_yields_only_an_access_token() {
     let fixture = Fixture::new();
     create_fts_client(&fixture);
-    let response = fixture.post_form("/token", "fts", "grant_type=client_credentials&scope=openid+offline_access").await;
+    let response =
+        fixture.post_form("/token", "fts", "grant_type=client_credentials&scope=openid+offline_access").await;
     assert_eq!(response.status, 200, "{}", response.text);
     for more in ["refresh_token", "id_token"] {
         assert!(response.json().get(more).is_none(), "{more}");
@@ -220,7 +232,8 @@ async fn device_gets_approved_scopes_whatever_its_poll_requests() {
     let grants = [DEVICE, "authorization_code"].map(str::to_owned).to_vec();
     fixture.patch_client("web", &ClientPatch { grant_types: Some(grants), ..ClientPatch::default() });
     let codes = fixture.post_form("/devicecode", "web", "scope=openid").await.json();
-    let (entered, shown) = (UserCode::parse(string_field(&codes, "user_code")).unwrap(), ScopeList::parse("openid").unwrap());
+    let (entered, shown) =
+        (UserCode::parse(string_field(&codes, "user_code")).unwrap(), ScopeList::parse("openid").unwrap());
     let hash = fixture.sign_in_anna().hash();
     fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
@@ -289,6 +302,11 @@ async fn responses_about_clients_and_users_are_not_cacheable() {
         ("a new client's secret", register_anonymously(&fixture).await, 201),
         ("a code", fixture.authorize(WEB, Some(&cookie)).await, 303),
     ] {
-        assert_eq!((response.status, response.header("cache-control")), (status, "no-store"), "{name}: {}", response.text);
+        assert_eq!(
+            (response.status, response.header("cache-control")),
+            (status, "no-store"),
+            "{name}: {}",
+            response.text
+        );
     }
 }

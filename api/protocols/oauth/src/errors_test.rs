@@ -3,7 +3,7 @@
 use axum::body::Body;
 use http::Request;
 
-use crate::testing::{FORM_CONTENT_TYPE, HOST_NAME, OAuthErrorExt, Fixture, basic, secret, send};
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, HOST_NAME, OAuthErrorExt, basic, secret, send};
 
 /// Checks the status and `error` of token requests sent as `reader`.
 #[tokio::test]
@@ -91,7 +91,12 @@ async fn unauthenticated_clients_all_get_the_same_error() {
             assert!(response.headers.contains_key("www-authenticate"));
         }
         let nobody = fixture
-            .call("POST", path, &[("content-type", FORM_CONTENT_TYPE)], "grant_type=client_credentials&token=x&client_id=reader")
+            .call(
+                "POST",
+                path,
+                &[("content-type", FORM_CONTENT_TYPE)],
+                "grant_type=client_credentials&token=x&client_id=reader",
+            )
             .await;
         assert_eq!(nobody.error(), (401, "invalid_client".to_owned()), "{path}");
     }
@@ -120,14 +125,17 @@ async fn wrong_media_types_are_rejected() {
     let fixture = Fixture::new();
     let authorization = basic("reader", &secret("reader"));
     for (path, status) in [("/token", 400), ("/introspect", 415), ("/revoke", 415)] {
-        for media in ["application/json", "text/plain", "multipart/form-data", &format!("{FORM_CONTENT_TYPE}; charset=utf-16")] {
+        for media in
+            ["application/json", "text/plain", "multipart/form-data", &format!("{FORM_CONTENT_TYPE}; charset=utf-16")]
+        {
             let headers = [("authorization", &*authorization), ("content-type", media)];
             let response = fixture.call("POST", path, &headers, "grant_type=client_credentials&token=x").await;
             assert_eq!(response.error(), (status, "invalid_request".to_owned()), "{path} {media}");
         }
         let none = fixture.call("POST", path, &[("authorization", &*authorization)], "token=x").await;
         assert_eq!(none.status, status);
-        let headers = [("authorization", &*authorization), ("content-type", FORM_CONTENT_TYPE), ("content-encoding", "gzip")];
+        let headers =
+            [("authorization", &*authorization), ("content-type", FORM_CONTENT_TYPE), ("content-encoding", "gzip")];
         assert_eq!(fixture.call("POST", path, &headers, "x").await.status, 415);
     }
 }

@@ -4,12 +4,12 @@ use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::exchange::policy::{ExchangePolicyFields, ClientSelector, create};
+use woad_identity::exchange::policy::{ClientSelector, ExchangePolicyFields, create};
 use woad_identity::policy::PolicyRule;
 use woad_identity::{Caller, ClientId};
 use woad_test_realm::vo;
 
-use crate::testing::{ANNA, OAuthErrorExt, Fixture};
+use crate::testing::{ANNA, Fixture, OAuthErrorExt};
 
 pub(crate) const EXCHANGE: &str = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Atoken-exchange";
 const TYPE: &str = "urn%3Aietf%3Aparams%3Aoauth%3Atoken-type%3A";

@@ -9,7 +9,8 @@ use woad_connectors::federation::{self as members, FederationRegistrationError};
 use woad_http::media_type::MediaType;
 use woad_http::services::RandomError;
 use woad_http::{
-    OptionalAuthCall, OAuthErrorCode, OAuthError, PublicCall, RegistrationOutcome, RequestContext, Services, ErrorFormat, UnavailableError,
+    ErrorFormat, OAuthError, OAuthErrorCode, OptionalAuthCall, PublicCall, RegistrationOutcome, RequestContext,
+    Services, UnavailableError,
 };
 use woad_identity::openid_federation::{self, EntityKey};
 use woad_identity::realm::Realms;
@@ -21,19 +22,31 @@ use crate::register::error::RegistrationEndpointError;
 const MAX_REQUEST_BYTES: usize = 64 * 1024;
 
 fn not_federated_error() -> OAuthError {
-    OAuthError::new(OAuthErrorCode::InvalidRequest, "This realm is not part of an OpenID Federation").with_status(StatusCode::NOT_FOUND)
+    OAuthError::new(OAuthErrorCode::InvalidRequest, "This realm is not part of an OpenID Federation")
+        .with_status(StatusCode::NOT_FOUND)
 }
 
 /// Returns the realm's federation key, generating it on first use.
-async fn load_or_create_key(services: &Services, context: &RequestContext, realm: &StoredRecord<Realms>) -> Result<EntityKey, OAuthError> {
+async fn load_or_create_key(
+    services: &Services,
+    context: &RequestContext,
+    realm: &StoredRecord<Realms>,
+) -> Result<EntityKey, OAuthError> {
     let request = context.store_request();
-    if let Some(key) =
-        services.store.view(&request, Freshness::Local, |view| openid_federation::load_key(view, &realm.key)).await?.value
+    if let Some(key) = services
+        .store
+        .view(&request, Freshness::Local, |view| openid_federation::load_key(view, &realm.key))
+        .await?
+        .value
     {
         return Ok(key);
     }
     let new_key = EntityKey::generate().ok_or_else(|| UnavailableError::from(RandomError))?;
-    let stored = services.store.transact(&request, |tx| openid_federation::store_key_if_absent(tx, &realm.key, &new_key)).await?.value;
+    let stored = services
+        .store
+        .transact(&request, |tx| openid_federation::store_key_if_absent(tx, &realm.key, &new_key))
+        .await?
+        .value;
     Ok(stored.ok_or_else(|| UnavailableError::from(RandomError))?)
 }
 
@@ -49,7 +62,8 @@ pub(crate) async fn entity_configuration(services: Services, call: PublicCall) -
         return Err(not_federated_error());
     }
     let (key, request) = (load_or_create_key(&services, &call.context, realm).await?, call.context.store_request());
-    let claims = services.store.view(&request, Freshness::Local, |view| entity_configuration::build_claims(view, realm, &key));
+    let claims =
+        services.store.view(&request, Freshness::Local, |view| entity_configuration::build_claims(view, realm, &key));
     signed_response(&key, STATEMENT_TYPE, &claims.await?.value)
 }
 
@@ -57,7 +71,9 @@ fn error_response(failure: FederationRegistrationError) -> Response {
     let (code, message) = match failure {
         FederationRegistrationError::InvalidRequest(message) => (OAuthErrorCode::InvalidRequest, message),
         FederationRegistrationError::InvalidTrustChain(message) => (OAuthErrorCode::InvalidTrustChain, message),
-        FederationRegistrationError::Registration(error) => return RegistrationEndpointError::from(error).into_response(),
+        FederationRegistrationError::Registration(error) => {
+            return RegistrationEndpointError::from(error).into_response();
+        }
         FederationRegistrationError::Store(error) => return RegistrationEndpointError::from(error).into_response(),
         FederationRegistrationError::Random(error) => return RegistrationEndpointError::from(error).into_response(),
     };
@@ -83,8 +99,13 @@ pub(crate) async fn register(services: Services, mut call: OptionalAuthCall) -> 
     let result = members::register_explicitly(&services, (context, &call.realm), &statement).await;
     services.metrics.record_registration(match &result {
         Ok(_) => RegistrationOutcome::Registered,
-        Err(FederationRegistrationError::Store(_) | FederationRegistrationError::Random(_)) => RegistrationOutcome::Unavailable,
+        Err(FederationRegistrationError::Store(_) | FederationRegistrationError::Random(_)) => {
+            RegistrationOutcome::Unavailable
+        }
         Err(_) => RegistrationOutcome::Rejected,
     });
-    result.map_or_else(|failure| Ok(error_response(failure)), |claims| signed_response(&key, "explicit-registration-response+jwt", &claims))
+    result.map_or_else(
+        |failure| Ok(error_response(failure)),
+        |claims| signed_response(&key, "explicit-registration-response+jwt", &claims),
+    )
 }

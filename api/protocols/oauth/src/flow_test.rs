@@ -6,7 +6,7 @@ use raft_store_core::Timestamp;
 use serde_json::{Value, json};
 use woad_http::RequirementKind;
 
-use crate::testing::{FORM_CONTENT_TYPE, HOST_NAME, NOW_MS, OAuthErrorExt, Fixture, basic, secret};
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, HOST_NAME, NOW_MS, OAuthErrorExt, basic, secret};
 
 #[tokio::test]
 async fn token_verifies_with_published_keys_and_has_requested_claims() {
@@ -51,7 +51,8 @@ async fn issuing_writes_at_most_once_a_day() {
 async fn introspection_reports_valid_token_as_active() {
     let fixture = Fixture::new();
     let token = fixture.obtain_client_token("reader", "").await;
-    let response = fixture.post_form("/introspect", "watcher", &format!("token={token}&token_type_hint=nonsense")).await;
+    let response =
+        fixture.post_form("/introspect", "watcher", &format!("token={token}&token_type_hint=nonsense")).await;
     let body = response.json();
     assert_eq!(response.status, 200);
     assert_eq!(body["active"], true);
@@ -74,7 +75,8 @@ async fn is_inactive(fixture: &Fixture, token: &str) -> bool {
 #[tokio::test]
 async fn revoked_token_is_inactive() {
     let fixture = Fixture::new();
-    let (token, other) = (fixture.obtain_client_token("reader", "").await, fixture.obtain_client_token("reader", "").await);
+    let (token, other) =
+        (fixture.obtain_client_token("reader", "").await, fixture.obtain_client_token("reader", "").await);
     assert!(!is_inactive(&fixture, &token).await);
     let response = fixture.post_form("/revoke", "reader", &format!("token={token}")).await;
     assert_eq!((response.status, response.text.as_str()), (200, ""));
@@ -98,7 +100,10 @@ async fn revoking_another_clients_token_or_garbage_has_no_effect() {
 #[tokio::test]
 async fn token_is_inactive_after_expiry_or_client_suspension() {
     let fixture = Fixture::new();
-    let (short, long) = (fixture.obtain_client_token("reader", "&expires_in=60").await, fixture.obtain_client_token("reader", "").await);
+    let (short, long) = (
+        fixture.obtain_client_token("reader", "&expires_in=60").await,
+        fixture.obtain_client_token("reader", "").await,
+    );
     fixture.memory.set_now(Timestamp(NOW_MS + 60_000));
     assert!(is_inactive(&fixture, &short).await);
     assert!(!is_inactive(&fixture, &long).await);
@@ -117,8 +122,11 @@ async fn forged_truncated_and_foreign_tokens_are_inactive() {
     let fixture = Fixture::new();
     fixture.insert_realm("other", "other.example");
     fixture.create_client("other", "reader");
-    let headers =
-        [("host", "other.example"), ("authorization", &*basic("reader", &secret("reader"))), ("content-type", FORM_CONTENT_TYPE)];
+    let headers = [
+        ("host", "other.example"),
+        ("authorization", &*basic("reader", &secret("reader"))),
+        ("content-type", FORM_CONTENT_TYPE),
+    ];
     let foreign = fixture.call("POST", "/token", &headers, "grant_type=client_credentials").await;
     let foreign = foreign.json()["access_token"].as_str().unwrap().to_owned();
     assert!(is_inactive(&fixture, &foreign).await);
@@ -225,7 +233,10 @@ fn every_route_declares_its_authentication() {
             "DELETE /register/{client} Anyone",
         ]
     );
-    let form: Vec<_> =
-        crate::routes().declared().filter(|(.., requires)| *requires == RequirementKind::Operator).map(|all| all.1).collect();
+    let form: Vec<_> = crate::routes()
+        .declared()
+        .filter(|(.., requires)| *requires == RequirementKind::Operator)
+        .map(|all| all.1)
+        .collect();
     assert!(form.is_empty());
 }

@@ -6,13 +6,13 @@ use http::StatusCode;
 use raft_store_core::{AbortError, Freshness, Read, View};
 use serde_json::{Value, json};
 use woad_connectors::provider::{self, TrustedProvider};
-use woad_http::{ClientCall, OAuthErrorCode, OAuthError, Services, UnavailableError};
+use woad_http::{ClientCall, OAuthError, OAuthErrorCode, Services, UnavailableError};
 use woad_identity::client::AuthMethod;
 use woad_identity::client::registration::should_record_use;
 use woad_identity::expiry::LifecycleSubject;
-use woad_identity::token::{IntrospectionInactiveReason, IntrospectionDenial, Introspection, introspect};
+use woad_identity::token::{Introspection, IntrospectionDenial, IntrospectionInactiveReason, introspect};
 
-use crate::client_auth::{ClientCheckError, RealmClient, read_with_single_use_credentials, authenticate_client};
+use crate::client_auth::{ClientCheckError, RealmClient, authenticate_client, read_with_single_use_credentials};
 
 /// The reason why an introspection request is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -30,7 +30,9 @@ impl IntrospectError {
         match self {
             Self::Client(auth_error) => auth_error.into_oauth_error(client_id),
             Self::PublicClient => OAuthError::new(OAuthErrorCode::InvalidClient, self.to_string()),
-            Self::Denied(IntrospectionDenial::NotAllowed) => OAuthError::new(OAuthErrorCode::AccessDenied, self.to_string()),
+            Self::Denied(IntrospectionDenial::NotAllowed) => {
+                OAuthError::new(OAuthErrorCode::AccessDenied, self.to_string())
+            }
         }
     }
 }
@@ -71,7 +73,10 @@ pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Respo
     let missing = || OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: token");
     let token = call.form.get("token").ok_or_else(missing)?;
     let outcome = if call.credentials.is_single_use() {
-        Box::pin(read_with_single_use_credentials(&services, &call, |tx, authenticated| look_up_token(&services, tx, authenticated, token))).await?
+        Box::pin(read_with_single_use_credentials(&services, &call, |tx, authenticated| {
+            look_up_token(&services, tx, authenticated, token)
+        }))
+        .await?
     } else {
         let request = call.context.store_request();
         let query = |view: &View<'_>| match authenticate_client(view, &call)? {

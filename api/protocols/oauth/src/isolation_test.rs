@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::testing::{TestResponse, FORM_CONTENT_TYPE, HOST_NAME, OAuthErrorExt, Fixture, basic, secret};
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, HOST_NAME, OAuthErrorExt, TestResponse, basic, secret};
 
 const GRANT: &str = "grant_type=client_credentials";
 const OTHER_HOST: &str = "other.example";
@@ -20,7 +20,8 @@ fn two_realm_fixture() -> Fixture {
 }
 
 async fn post_to_host(fixture: &Fixture, host: &str, path: &str, client: &str, form: &str) -> TestResponse {
-    let headers = [("host", host), ("authorization", &*basic(client, &secret(client))), ("content-type", FORM_CONTENT_TYPE)];
+    let headers =
+        [("host", host), ("authorization", &*basic(client, &secret(client))), ("content-type", FORM_CONTENT_TYPE)];
     fixture.call("POST", path, &headers, form).await
 }
 
@@ -41,7 +42,8 @@ async fn token_is_valid_only_in_its_own_realm() {
     let fixture = two_realm_fixture();
     let response = post_to_host(&fixture, HOST_NAME, "/token", "reader", GRANT).await.json();
     let token = response["access_token"].as_str().unwrap();
-    let active = async |host| post_to_host(&fixture, host, "/introspect", "watcher", &format!("token={token}")).await.text;
+    let active =
+        async |host| post_to_host(&fixture, host, "/introspect", "watcher", &format!("token={token}")).await.text;
     assert!(active(HOST_NAME).await.contains("\"active\":true"));
     assert_eq!(active(OTHER_HOST).await, r#"{"active":false}"#);
     // The client of the same name in the other realm cannot revoke it either.
@@ -55,7 +57,8 @@ async fn token_is_valid_only_in_its_own_realm() {
 async fn realm_documents_mention_only_that_realm() {
     let fixture = two_realm_fixture();
     for (host, other_host) in [(HOST_NAME, OTHER_HOST), (OTHER_HOST, HOST_NAME)] {
-        let spoof = [("host", host), ("x-forwarded-host", other_host), ("forwarded", "host=evil"), ("x-original-url", "/x")];
+        let spoof =
+            [("host", host), ("x-forwarded-host", other_host), ("forwarded", "host=evil"), ("x-original-url", "/x")];
         let response = fixture.call("GET", "/.well-known/openid-configuration", &spoof, "").await;
         assert!(response.text.contains(host) && !response.text.contains(other_host) && !response.text.contains("evil"));
     }
@@ -103,7 +106,11 @@ async fn no_request_can_widen_the_scope() {
                 assert_eq!(response.json()["scope"], scopes, "{requested}");
                 assert_eq!(decode_claims(&response)["scope"], scopes, "{requested}");
             }
-            None => assert!(response.status == 400 && !response.text.contains("access_token"), "{requested}: {}", response.text),
+            None => assert!(
+                response.status == 400 && !response.text.contains("access_token"),
+                "{requested}: {}",
+                response.text
+            ),
         }
     }
 }
@@ -126,7 +133,8 @@ async fn no_request_can_extend_token_lifetime() {
         assert_eq!(claims["exp"].as_u64().unwrap() - claims["iat"].as_u64().unwrap(), lifetime, "{requested}");
     }
     for bad in ["0", "-1", "%2B1", "1.5", "1e3", "0x10", "99999999999999999999", "NaN", "1+", "+1", "%D9%A1"] {
-        let response = post_to_host(&fixture, HOST_NAME, "/token", "reader", &format!("{GRANT}&expires_in={bad}")).await;
+        let response =
+            post_to_host(&fixture, HOST_NAME, "/token", "reader", &format!("{GRANT}&expires_in={bad}")).await;
         assert_eq!(response.error(), (400, "invalid_request".to_owned()), "{bad}");
     }
 }

@@ -22,6 +22,8 @@ mod allocation_test;
 #[cfg(test)]
 mod assertion_test;
 #[cfg(test)]
+mod aup_test;
+#[cfg(test)]
 mod binding_test;
 #[cfg(test)]
 mod certificate_test;
@@ -42,27 +44,25 @@ mod flow_test;
 #[cfg(test)]
 mod isolation_test;
 #[cfg(test)]
-mod password_test;
-#[cfg(test)]
-mod user_token_test;
-#[cfg(test)]
-mod user_testing;
-#[cfg(test)]
 mod par_test;
 #[cfg(test)]
-mod rate_limit_test;
+mod password_test;
 #[cfg(test)]
-mod aup_test;
+mod rate_limit_test;
 #[cfg(test)]
 mod signing_testing;
 #[cfg(test)]
 mod testing;
 #[cfg(test)]
 mod unavailable_test;
+#[cfg(test)]
+mod user_testing;
+#[cfg(test)]
+mod user_token_test;
 
 use axum::Router;
 pub use register::MAX_METADATA_BYTES;
-use woad_http::{Route, Routes, Services, ErrorFormat, middleware};
+use woad_http::{ErrorFormat, Route, Routes, Services, middleware};
 use woad_identity::openid_federation::{CONFIGURATION_PATH, REGISTRATION_PATH};
 
 /// Returns all routes of the provider, each with the authentication it requires.

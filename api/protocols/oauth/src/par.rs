@@ -8,8 +8,10 @@ use raft_store_core::{AbortError, Read as _, StoreError, Table as _, Tx, TxDecis
 use serde_json::json;
 use woad_connectors::federation::register_automatically;
 use woad_http::services::RandomError;
-use woad_http::{ClientCall, OAuthErrorCode, OAuthError, Services, UnavailableError};
-use woad_identity::authorize::{self, AuthorizeError, PUSHED_REQUEST_LIFETIME_SECONDS, PushedRequests, AuthorizeRequestError, IncomingRequest};
+use woad_http::{ClientCall, OAuthError, OAuthErrorCode, Services, UnavailableError};
+use woad_identity::authorize::{
+    self, AuthorizeError, AuthorizeRequestError, IncomingRequest, PUSHED_REQUEST_LIFETIME_SECONDS, PushedRequests,
+};
 use woad_identity::client::{AuthMethod, FetchedKeys};
 
 use crate::client_auth::{ClientCheckError, RealmClient, transact_as_client};
@@ -46,7 +48,9 @@ impl PushError {
                 AuthorizeError::InvalidRequestObject(_) => OAuthErrorCode::InvalidRequestObject,
                 _ => OAuthErrorCode::InvalidRequest,
             },
-            Self::Request(AuthorizeRequestError::Page(_)) | Self::RequestUriNotAllowed | Self::UpgradeNotFinalised => OAuthErrorCode::InvalidRequest,
+            Self::Request(AuthorizeRequestError::Page(_)) | Self::RequestUriNotAllowed | Self::UpgradeNotFinalised => {
+                OAuthErrorCode::InvalidRequest
+            }
         };
         OAuthError::new(code, description)
     }
@@ -83,10 +87,16 @@ fn store_request(
 async fn push_request(services: &Services, call: &ClientCall) -> Result<String, PushError> {
     let (incoming, random) = (parse_request(call), services.random()?);
     let fetched = match &incoming {
-        Ok(IncomingRequest::Signed(signed)) => services.fetch_request_object_keys(&call.context, &call.realm, &signed.object).await,
+        Ok(IncomingRequest::Signed(signed)) => {
+            services.fetch_request_object_keys(&call.context, &call.realm, &signed.object).await
+        }
         _ => None,
     };
-    transact_as_client(services, call, |tx, authenticated| store_request(services, tx, authenticated, (&incoming, fetched.as_ref()), &random)).await?.value
+    transact_as_client(services, call, |tx, authenticated| {
+        store_request(services, tx, authenticated, (&incoming, fetched.as_ref()), &random)
+    })
+    .await?
+    .value
 }
 
 /// Handles the request, responding once it is on a quorum's disks, so that the browser may arrive at any node.
@@ -103,5 +113,6 @@ pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<R
         auth_error.record_failure(&services, &call);
     }
     let uri = pushed.map_err(|error| error.into_oauth_error(&call.credentials.client_id))?;
-    Ok((StatusCode::CREATED, Json(json!({ "request_uri": uri, "expires_in": PUSHED_REQUEST_LIFETIME_SECONDS }))).into_response())
+    Ok((StatusCode::CREATED, Json(json!({ "request_uri": uri, "expires_in": PUSHED_REQUEST_LIFETIME_SECONDS })))
+        .into_response())
 }

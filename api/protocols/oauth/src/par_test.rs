@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 use woad_identity::consent::ConsentDuration;
 
 use crate::assertion_test::post;
-use crate::user_testing::{APP, WEB, WEB_SCOPES};
 use crate::signing_testing::{ClientKey, merge_json};
-use crate::testing::{TestResponse, FORM_CONTENT_TYPE, HOST_NAME, NOW_MS, OAuthErrorExt, Fixture};
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, HOST_NAME, NOW_MS, OAuthErrorExt, TestResponse};
+use crate::user_testing::{APP, WEB, WEB_SCOPES};
 
 /// Returns a fixture in which Anna has given `web` consent until revoked, and her browser's cookie.
 fn fixture_with_consent() -> (Fixture, String) {
@@ -45,7 +45,8 @@ fn is_stale(response: &TestResponse) -> bool {
 async fn pushed_request_yields_one_code_and_other_parameters_are_ignored() {
     let (fixture, cookie) = fixture_with_consent();
     let query = fixture.push_request(WEB).await;
-    let response = fixture.authorize(&format!("{query}&state=other&scope=openid&response_type=token"), Some(&cookie)).await;
+    let response =
+        fixture.authorize(&format!("{query}&state=other&scope=openid&response_type=token"), Some(&cookie)).await;
     assert_eq!(response.redirect_parameter("state").as_deref(), Some("s1"));
     assert_eq!(fixture.redeem(&response.redirect_parameter("code").unwrap(), "").await.json()["scope"], WEB_SCOPES);
     assert!(is_stale(&fixture.authorize(&query, Some(&format!("{cookie}; {}", response_cookie(&response)))).await));
@@ -110,9 +111,14 @@ async fn invalid_pushed_request_is_rejected_immediately() {
 async fn client_requiring_par_gets_no_code_without_it() {
     let (fixture, cookie) = fixture_with_consent();
     fixture.update_client("web", json!({"require_pushed_authorization_requests": true}));
-    assert_eq!(fixture.authorize(WEB, Some(&cookie)).await.redirect_parameter("error").as_deref(), Some("invalid_request"));
+    assert_eq!(
+        fixture.authorize(WEB, Some(&cookie)).await.redirect_parameter("error").as_deref(),
+        Some("invalid_request")
+    );
     assert_eq!(fixture.post_form("/par", "web", &WEB.replace("redirect_uri", "x")).await.status, 400);
-    assert!(fixture.authorize(&fixture.push_request(WEB).await, Some(&cookie)).await.redirect_parameter("code").is_some());
+    assert!(
+        fixture.authorize(&fixture.push_request(WEB).await, Some(&cookie)).await.redirect_parameter("code").is_some()
+    );
 }
 
 fn request_object_claims() -> Value {
@@ -143,7 +149,9 @@ async fn signed_request_ignores_unsigned_parameters() {
     );
     fixture.update_client("web", json!({"approved_for_everybody": true}));
     let outside = "client_id=web&redirect_uri=https://elsewhere.example/&scope=openid+profile&state=outside";
-    for query in [format!("{outside}&request={object}"), fixture.push_request(&format!("scope=openid&request={object}")).await] {
+    for query in
+        [format!("{outside}&request={object}"), fixture.push_request(&format!("scope=openid&request={object}")).await]
+    {
         let response = fixture.authorize(&query, Some(&cookie)).await;
         assert!(response.location().starts_with("https://rp.example/cb?code="), "{}", response.location());
         assert_eq!(response.redirect_parameter("state").as_deref(), Some("signed"));
@@ -152,7 +160,10 @@ async fn signed_request_ignores_unsigned_parameters() {
         let introspection = fixture.introspect(tokens["access_token"].as_str().unwrap()).await;
         assert_eq!(introspection["aud"], request_object_claims()["resource"]);
     }
-    assert_eq!(fixture.authorize(WEB, Some(&cookie)).await.redirect_parameter("error").as_deref(), Some("invalid_request"));
+    assert_eq!(
+        fixture.authorize(WEB, Some(&cookie)).await.redirect_parameter("error").as_deref(),
+        Some("invalid_request")
+    );
     assert_eq!(fixture.post_form("/par", "web", WEB).await.status, 400);
 }
 
@@ -165,7 +176,10 @@ async fn request_object_with_wrong_signer_audience_or_time_is_rejected() {
     for (name, object) in [
         ("no signature", format!("{}.", unsigned.rsplit_once('.').unwrap().0)),
         ("a secret", key.sign(&json!({"alg": "HS256"}), &request_object_claims())),
-        ("encrypted", format!("{}.a.b", key.sign(&json!({"alg": "RSA-OAEP", "enc": "A256GCM"}), &request_object_claims()))),
+        (
+            "encrypted",
+            format!("{}.a.b", key.sign(&json!({"alg": "RSA-OAEP", "enc": "A256GCM"}), &request_object_claims())),
+        ),
         ("another key", other.sign(&es256, &request_object_claims())),
         ("a key of its own", other.sign(&json!({"alg": "ES256", "jwk": other.jwk}), &request_object_claims())),
         ("another type", key.sign(&json!({"alg": "ES256", "typ": "dpop+jwt"}), &request_object_claims())),

@@ -5,7 +5,7 @@ use woad_identity::{Caller, password};
 use woad_test_realm::{cheap_password_hash, vo};
 
 use crate::assertion_test::{post, register};
-use crate::testing::{ANNA, OAuthErrorExt, Fixture};
+use crate::testing::{ANNA, Fixture, OAuthErrorExt};
 
 const GRANT: &str = "grant_type=password&client_id=cli";
 

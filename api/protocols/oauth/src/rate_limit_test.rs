@@ -10,8 +10,8 @@ use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_test_realm::vo;
 
 use crate::exchange_test::EXCHANGE;
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, HOST_NAME, OAuthErrorExt, TestResponse, send};
 use crate::user_testing::APP;
-use crate::testing::{TestResponse, FORM_CONTENT_TYPE, HOST_NAME, OAuthErrorExt, Fixture, send};
 
 impl Fixture {
     fn set_limits(&self, settings: SettingsPatch) {
@@ -22,7 +22,8 @@ impl Fixture {
     /// Refreshes a token as `app` from an IP address.
     async fn refresh_from(&self, ip: &str, token: &str) -> TestResponse {
         let peer = Peer::Tcp(format!("{ip}:4711").parse().unwrap());
-        let request = Request::post("/token").header(HOST, HOST_NAME).header(CONTENT_TYPE, FORM_CONTENT_TYPE).extension(peer);
+        let request =
+            Request::post("/token").header(HOST, HOST_NAME).header(CONTENT_TYPE, FORM_CONTENT_TYPE).extension(peer);
         let form = format!("grant_type=refresh_token&client_id=app&refresh_token={token}");
         send(&self.router, request.body(Body::from(form)).unwrap()).await
     }

@@ -3,13 +3,13 @@
 use axum::response::{IntoResponse, Response};
 use http::header::CONTENT_TYPE;
 use raft_store_core::{AbortError, EvaluatedTx, Freshness, View};
-use woad_http::{ClientCall, OAuthErrorCode, OAuthError, Services};
+use woad_http::{ClientCall, OAuthError, OAuthErrorCode, Services};
 use woad_identity::client::AuthMethod;
 use woad_identity::client::registration::should_record_use;
 use woad_identity::expiry::LifecycleSubject;
 use woad_identity::token::{RevocationListError, build_revocation_page};
 
-use crate::client_auth::{ClientCheckError, RealmClient, read_with_single_use_credentials, authenticate_client};
+use crate::client_auth::{ClientCheckError, RealmClient, authenticate_client, read_with_single_use_credentials};
 
 /// The reason why the revocation list is not returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -41,12 +41,15 @@ fn load_page(
 /// acknowledged.
 pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
     let since = call.form.get("since").map_or(Ok(0), str::parse);
-    let since =
-        since.map_err(|_| OAuthError::new(OAuthErrorCode::InvalidRequest, "since must be the position of an earlier list"))?;
+    let since = since.map_err(|_| {
+        OAuthError::new(OAuthErrorCode::InvalidRequest, "since must be the position of an earlier list")
+    })?;
     let from = (since, call.form.get("page").unwrap_or_default());
     let outcome = if call.credentials.is_single_use() {
-        Box::pin(read_with_single_use_credentials(&services, &call, |tx, authenticated| load_page(&services, EvaluatedTx::new(tx).before(), authenticated, from)))
-            .await?
+        Box::pin(read_with_single_use_credentials(&services, &call, |tx, authenticated| {
+            load_page(&services, EvaluatedTx::new(tx).before(), authenticated, from)
+        }))
+        .await?
     } else {
         let query = |view: &View<'_>| match authenticate_client(view, &call)? {
             Ok(authenticated) => load_page(&services, view, &authenticated, from),
@@ -67,7 +70,9 @@ pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Respo
         RevocationsRequestError::PublicClient => OAuthErrorCode::InvalidClient,
         RevocationsRequestError::List(RevocationListError::NotAllowed) => OAuthErrorCode::AccessDenied,
         RevocationsRequestError::List(RevocationListError::InvalidCursor) => OAuthErrorCode::InvalidRequest,
-        RevocationsRequestError::List(RevocationListError::SigningUnavailable) => return Err(woad_http::UnavailableError::TEMPORARY.into()),
+        RevocationsRequestError::List(RevocationListError::SigningUnavailable) => {
+            return Err(woad_http::UnavailableError::TEMPORARY.into());
+        }
     };
     Err(OAuthError::new(code, failure.to_string()))
 }

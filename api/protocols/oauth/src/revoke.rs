@@ -3,7 +3,7 @@
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use raft_store_core::{AbortError, Tx, TxDecision};
-use woad_http::{ClientCall, OAuthErrorCode, OAuthError, Services};
+use woad_http::{ClientCall, OAuthError, OAuthErrorCode, Services};
 use woad_identity::Caller;
 use woad_identity::token::{RevocationOutcome, revoke};
 
@@ -28,7 +28,9 @@ fn evaluate(
 pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
     let missing = || OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: token");
     let token = call.form.get("token").ok_or_else(missing)?;
-    let outcome = transact_as_client(&services, &call, |tx, authenticated| evaluate(&services, tx, &call, authenticated, token)).await?;
+    let outcome =
+        transact_as_client(&services, &call, |tx, authenticated| evaluate(&services, tx, &call, authenticated, token))
+            .await?;
     services.count_call(&call);
     match outcome.value {
         Ok(revocation) => {

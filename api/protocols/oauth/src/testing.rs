@@ -10,10 +10,10 @@ use http::header::{AUTHORIZATION, CONTENT_TYPE};
 use prometheus::Registry;
 use woad_http::{Metrics, Services};
 use woad_identity::ClientId;
-use woad_identity::client::{ClientPatch, NewClient};
 use woad_identity::activity::ActivityTracker;
+use woad_identity::client::{ClientPatch, NewClient};
 use woad_test_realm::TestRealm;
-pub(crate) use woad_test_realm::{ANNA, TestResponse, FORM_CONTENT_TYPE, HOST_NAME, NOW_MS, send};
+pub(crate) use woad_test_realm::{ANNA, FORM_CONTENT_TYPE, HOST_NAME, NOW_MS, TestResponse, send};
 
 pub(crate) struct Fixture {
     pub(crate) realm: TestRealm,

@@ -6,8 +6,8 @@ use prometheus::Registry;
 use raft_store_core::{AttemptId, StoreError};
 use woad_http::{Metrics, Services};
 
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, OAuthErrorExt, basic};
 use crate::user_testing::{WEB, WEB_SCOPES};
-use crate::testing::{FORM_CONTENT_TYPE, OAuthErrorExt, Fixture, basic};
 
 fn lose_quorum(fixture: &mut Fixture, grace: bool, error: StoreError) {
     let metrics = Metrics::register(&Registry::new()).unwrap();

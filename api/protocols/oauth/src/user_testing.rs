@@ -3,7 +3,9 @@
 use http::header::{CONTENT_TYPE, COOKIE};
 use serde_json::Value;
 use url::form_urlencoded;
-use woad_identity::authorize::{ConsentApproval, AuthorizeContext, AuthorizationRequest, CodeSeed, ConsentSource, approve};
+use woad_identity::authorize::{
+    AuthorizationRequest, AuthorizeContext, CodeSeed, ConsentApproval, ConsentSource, approve,
+};
 use woad_identity::client::{ClientPatch, NewClient};
 use woad_identity::consent::ConsentDuration;
 use woad_identity::opaque::TokenHash;
@@ -11,7 +13,7 @@ use woad_identity::scope::ScopeList;
 use woad_identity::{Caller, ClientId, realm, session};
 use woad_test_realm::vo;
 
-use crate::testing::{TestResponse, FORM_CONTENT_TYPE, Fixture, basic, secret};
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, TestResponse, basic, secret};
 
 /// The PKCE pair of RFC 7636 appendix B.
 pub(crate) const VERIFIER: &str = "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";

@@ -12,8 +12,8 @@ use woad_identity::client::ClientPatch;
 use woad_identity::expiry::LifecycleSubject;
 use woad_test_realm::vo;
 
+use crate::testing::{ANNA, FORM_CONTENT_TYPE, Fixture, OAuthErrorExt, TestResponse};
 use crate::user_testing::{APP, CHALLENGE, VERIFIER, WEB, WEB_SCOPES, web_basic};
-use crate::testing::{ANNA, TestResponse, FORM_CONTENT_TYPE, OAuthErrorExt, Fixture};
 
 /// The number of concurrent requests that present the same code or token.
 const CONCURRENT_REQUESTS: usize = 50;
@@ -41,17 +41,29 @@ async fn sign_in_yields_tokens_for_the_user() {
 
     let access = decode_claims(string_field(&body, "access_token"));
     assert_eq!((string_field(&access, "sub"), string_field(&access, "client_id")), (ANNA.to_string().as_str(), "web"));
-    assert_eq!((string_field(&access, "scope"), string_field(&access, "aud")), (WEB_SCOPES, "https://iam.example.org/"));
+    assert_eq!(
+        (string_field(&access, "scope"), string_field(&access, "aud")),
+        (WEB_SCOPES, "https://iam.example.org/")
+    );
     let id = decode_claims(string_field(&body, "id_token"));
-    assert_eq!((string_field(&id, "sub"), string_field(&id, "aud"), string_field(&id, "nonce")), (string_field(&access, "sub"), "web", "n1"));
+    assert_eq!(
+        (string_field(&id, "sub"), string_field(&id, "aud"), string_field(&id, "nonce")),
+        (string_field(&access, "sub"), "web", "n1")
+    );
     assert_eq!(id["amr"], json!(["pwd"]));
     assert!(id["auth_time"].is_u64() && id["at_hash"].is_string());
 
     let introspection = fixture.userinfo(string_field(&body, "access_token")).await;
     assert_eq!(introspection.status, 200, "{}", introspection.text);
     let introspection = introspection.json();
-    assert_eq!((string_field(&introspection, "sub"), string_field(&introspection, "preferred_username")), (string_field(&access, "sub"), "anna"));
-    assert_eq!((string_field(&introspection, "name"), string_field(&introspection, "email")), ("Anna Müller", "anna@example.org"));
+    assert_eq!(
+        (string_field(&introspection, "sub"), string_field(&introspection, "preferred_username")),
+        (string_field(&access, "sub"), "anna")
+    );
+    assert_eq!(
+        (string_field(&introspection, "name"), string_field(&introspection, "email")),
+        ("Anna Müller", "anna@example.org")
+    );
     let seen = fixture.introspect(string_field(&body, "access_token")).await;
     assert_eq!((&seen["active"], string_field(&seen, "username")), (&json!(true), "anna"));
 }
@@ -106,7 +118,8 @@ async fn code_is_bound_to_client_redirect_uri_and_verifier() {
     assert_eq!(none.error(), (400, "invalid_request".to_owned()));
     assert_eq!(fixture.redeem(&code, "").await.status, 200, "none of this used the code up");
     assert_eq!(fixture.redeem_public(&public).await.status, 200);
-    let more = fixture.redeem(&fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await, "&resource=https%3A%2F%2Fa%23f").await;
+    let more =
+        fixture.redeem(&fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await, "&resource=https%3A%2F%2Fa%23f").await;
     assert_eq!(more.error(), (400, "invalid_target".to_owned()));
     let late = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     fixture.advance_time(Duration::from_secs(60));
@@ -291,7 +304,11 @@ async fn suspended_users_tokens_and_codes_are_invalid() {
     assert_eq!(fixture.introspect(refresh).await, json!({"active": false}));
     assert!(fixture.authorize(WEB, Some(&cookie)).await.location().starts_with("/login?"));
     fixture.set_user_active(ANNA, true);
-    assert_eq!(fixture.refresh("web", refresh, "").await.error(), (400, "invalid_grant".to_owned()), "nor is it revived");
+    assert_eq!(
+        fixture.refresh("web", refresh, "").await.error(),
+        (400, "invalid_grant".to_owned()),
+        "nor is it revived"
+    );
     assert_eq!(fixture.userinfo(access).await.status, 401);
     assert_eq!(fixture.userinfo(string_field(&fixture.obtain_user_tokens().await, "access_token")).await.status, 200);
 }

@@ -4,7 +4,7 @@ use axum::Json;
 use axum::response::{IntoResponse, Response};
 use http::header::CONTENT_TYPE;
 use raft_store_core::{Freshness, StoreError};
-use woad_http::{BearerError, OAuthErrorCode, OAuthError, Services, ErrorFormat, UserinfoCall};
+use woad_http::{BearerError, ErrorFormat, OAuthError, OAuthErrorCode, Services, UserinfoCall};
 use woad_identity::keys::SignError;
 use woad_identity::token::{UserinfoDenial, build_userinfo};
 
@@ -25,7 +25,8 @@ impl IntoResponse for UserinfoError {
             Self::Store(error) => return OAuthError::from(error).into_response(),
             Self::Denied(UserinfoDenial::KeyUnavailable(_)) | Self::Sign(_) => {
                 tracing::error!(reason = %self, "failed to sign the userinfo response");
-                return OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, "Userinfo can't be signed now").into_response();
+                return OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, "Userinfo can't be signed now")
+                    .into_response();
             }
             Self::Denied(UserinfoDenial::Inactive(_)) => BearerError::Invalid,
             Self::Denied(UserinfoDenial::NotAUserToken) => BearerError::UserRequired,

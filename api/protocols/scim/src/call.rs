@@ -3,26 +3,27 @@
 
 use bytes::Bytes;
 use http::Method;
-use raft_store_core::{AbortError, StoreResponse, Freshness, Read, StoredRecord, Tx, View};
+use raft_store_core::{AbortError, Freshness, Read, StoreResponse, StoredRecord, Tx, View};
 use serde_json::{Map, Value};
 use woad_http::idempotency::{CreateOutcome, IdempotencyKey, create_once};
 use woad_http::limits::MAX_JSON_BYTES;
 use woad_http::media_type::MediaType;
 use woad_http::{
-    TokenLocation, VerifiedBearer, BearerCall, BearerError, Form, IncomingRequest, Rejection, RouteRequirement, RequirementKind, Services, ErrorFormat,
+    BearerCall, BearerError, ErrorFormat, Form, IncomingRequest, Rejection, RequirementKind, RouteRequirement,
+    Services, TokenLocation, VerifiedBearer,
 };
-use woad_identity::access::{self, WriteAccess, Permission, ReadAccess};
+use woad_identity::access::{self, Permission, ReadAccess, WriteAccess};
 use woad_identity::realm::{self, Realms};
 use woad_identity::step::HandlerError;
-use woad_identity::{Caller, SourceId, RealmId, discovery};
+use woad_identity::{Caller, RealmId, SourceId, discovery};
 use woad_identity_sources::provision::ScimSource;
 use woad_scim_resources::projection::ProjectionParams;
 use woad_scim_resources::schema::ResourceType;
 
-use crate::etag::Preconditions;
 use crate::error::ScimApiError;
-use crate::ignored::IgnoredAttributes;
+use crate::etag::Preconditions;
 use crate::identity_source::{self, AuthenticatedSource};
+use crate::ignored::IgnoredAttributes;
 use crate::patch::{self, PatchOperation};
 use crate::{input, json};
 
@@ -52,10 +53,12 @@ pub(crate) struct ScimCall {
 
 impl ScimCall {
     async fn authenticate(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let mut parameters = incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Scim))?;
+        let mut parameters =
+            incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Scim))?;
         let source = identity_source::take_source_id(&incoming, &mut parameters)?;
         let (credential, caller, realm, mut incoming) = if let Some(id) = source.clone() {
-            let (source, caller, realm) = Box::pin(AuthenticatedSource::authenticate(services, &mut incoming, id)).await?;
+            let (source, caller, realm) =
+                Box::pin(AuthenticatedSource::authenticate(services, &mut incoming, id)).await?;
             (ScimCredential::Key(source), caller, realm, incoming)
         } else {
             let call = BearerCall::authenticate(services, incoming, TokenLocation::Header, ErrorFormat::Scim).await?;
@@ -126,7 +129,12 @@ impl ScimCall {
         Ok(resource)
     }
 
-    async fn authorize_before_reporting<T: Send>(&self, services: &Services, permission: Permission, read: Result<T, ScimApiError>) -> Result<T, ScimApiError> {
+    async fn authorize_before_reporting<T: Send>(
+        &self,
+        services: &Services,
+        permission: Permission,
+        read: Result<T, ScimApiError>,
+    ) -> Result<T, ScimApiError> {
         if read.is_err() {
             self.view(services, Freshness::Local, |view| self.authorize(view, permission).map(drop)).await?;
         }
@@ -171,7 +179,13 @@ impl ScimCall {
     /// Returns the request's `Idempotency-Key`, if it has one. `content` must be the same when the request is retried.
     pub(crate) fn idempotency_key(&self, content: Map<String, Value>) -> Result<Option<IdempotencyKey>, ScimApiError> {
         let (caller_name, content) = (self.caller.name(), Value::Object(content).to_string());
-        Ok(IdempotencyKey::from_request(&self.parts.headers, self.realm.as_str(), caller_name, self.parts.uri.path(), content.as_bytes())?)
+        Ok(IdempotencyKey::from_request(
+            &self.parts.headers,
+            self.realm.as_str(),
+            caller_name,
+            self.parts.uri.path(),
+            content.as_bytes(),
+        )?)
     }
 
     /// Checks that the caller has a permission.
@@ -180,7 +194,11 @@ impl ScimCall {
     }
 
     /// Checks a permission and returns read access to what the caller may see.
-    pub(crate) fn authorize_read<'a, R: Read>(&'a self, read: &'a R, permission: Permission) -> Result<ReadAccess<'a, R>, AbortError> {
+    pub(crate) fn authorize_read<'a, R: Read>(
+        &'a self,
+        read: &'a R,
+        permission: Permission,
+    ) -> Result<ReadAccess<'a, R>, AbortError> {
         access::authorize_read(read, &self.realm, &self.caller, self.effective_permission(permission))
     }
 

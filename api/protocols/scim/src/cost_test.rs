@@ -1,7 +1,7 @@
 //! Tests of the cost of creating a user: the state reads and the size of the transaction. The numbers are exact, and
 //! the same on every machine.
 
-use raft_store_core::memory::{ReadCounts, EntrySize};
+use raft_store_core::memory::{EntrySize, ReadCounts};
 use serde_json::json;
 
 use crate::testing::Fixture;

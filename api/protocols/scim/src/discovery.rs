@@ -4,12 +4,12 @@
 use axum::response::Response;
 use http::StatusCode;
 use serde_json::{Value, json};
-use woad_http::{IncomingRequest, Rejection, RouteRequirement, RequirementKind, Services, ErrorFormat};
-use woad_scim_resources::schema::{SCHEMAS, Schema, RESOURCE_TYPES, render_schema, service_provider_config};
+use woad_http::{ErrorFormat, IncomingRequest, Rejection, RequirementKind, RouteRequirement, Services};
+use woad_scim_resources::schema::{RESOURCE_TYPES, SCHEMAS, Schema, render_schema, service_provider_config};
 
 use crate::call::build_base_url;
 use crate::error::ScimApiError;
-use crate::{response, identity_source};
+use crate::{identity_source, response};
 
 /// An unauthenticated request for a discovery document.
 pub(crate) struct DiscoveryCall {
@@ -22,11 +22,14 @@ impl RouteRequirement<Services> for DiscoveryCall {
 
     async fn admit(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
         let realm = identity_source::load_realm(services, (&incoming.context, &incoming.parts)).await?;
-        let mut parameters = incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Scim))?;
+        let mut parameters =
+            incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Scim))?;
         let source = identity_source::take_source_id(&incoming, &mut parameters)?;
         let query = incoming.query().map_err(ScimApiError::from)?;
         if query.has("filter") {
-            return Err(ScimApiError::from_status(StatusCode::FORBIDDEN, "Discovery endpoints do not support filters").into());
+            return Err(
+                ScimApiError::from_status(StatusCode::FORBIDDEN, "Discovery endpoints do not support filters").into()
+            );
         }
         Ok(Self {
             base: build_base_url(&realm, source.as_ref()),

@@ -6,7 +6,7 @@ use raft_store_core::StoreError;
 use woad_http::form::FormError;
 use woad_http::idempotency::{InvalidKeyError, KeyReusedError};
 use woad_http::services::RandomError;
-use woad_http::{BearerError, PasswordPoolError, HttpRequestError, ScimError, ScimType, ErrorFormat, UnavailableError};
+use woad_http::{BearerError, ErrorFormat, HttpRequestError, PasswordPoolError, ScimError, ScimType, UnavailableError};
 use woad_identity::step::HandlerError;
 use woad_scim_resources::filter::FilterError;
 use woad_scim_resources::list::{ListError, QueryError, SortError};
@@ -160,7 +160,9 @@ impl From<FilterError> for ScimApiError {
 impl From<InputError> for ScimApiError {
     fn from(error: InputError) -> Self {
         let kind = match error {
-            InputError::InvalidSchemas(_) | InputError::UnexpectedPath(_) | InputError::Duplicate(_) => ScimType::InvalidSyntax,
+            InputError::InvalidSchemas(_) | InputError::UnexpectedPath(_) | InputError::Duplicate(_) => {
+                ScimType::InvalidSyntax
+            }
             InputError::WrongType(..) | InputError::Missing(_) | InputError::TooManyValues(_) => ScimType::InvalidValue,
         };
         Self::bad_request(kind, error.to_string())
@@ -176,9 +178,10 @@ impl From<ProjectionError> for ScimApiError {
 impl From<PatchError> for ScimApiError {
     fn from(error: PatchError) -> Self {
         let kind = match error {
-            PatchError::InvalidSchemas | PatchError::InvalidOperations | PatchError::UnknownMember(_) | PatchError::UnknownOp => {
-                ScimType::InvalidSyntax
-            }
+            PatchError::InvalidSchemas
+            | PatchError::InvalidOperations
+            | PatchError::UnknownMember(_)
+            | PatchError::UnknownOp => ScimType::InvalidSyntax,
             PatchError::InvalidPath(_) => ScimType::InvalidPath,
             PatchError::InvalidFilter(error) => return error.into(),
             PatchError::MissingPath | PatchError::NoTarget(_) => ScimType::NoTarget,
@@ -211,7 +214,9 @@ impl From<ListError> for ScimApiError {
                 let error = ScimError::new(StatusCode::FORBIDDEN, error.to_string());
                 error.with_type(ScimType::Sensitive).into()
             }
-            ListError::Sort(SortError::UnknownAttribute) => Self::bad_request(ScimType::InvalidValue, error.to_string()),
+            ListError::Sort(SortError::UnknownAttribute) => {
+                Self::bad_request(ScimType::InvalidValue, error.to_string())
+            }
             ListError::TooManyToScan | ListError::Members(_) => Self::bad_request(ScimType::TooMany, error.to_string()),
             ListError::ListsNotReady => ScimError::from(UnavailableError::STARTING).into(),
         }

@@ -41,9 +41,16 @@ impl Preconditions {
     }
 
     /// Rejects a change to a resource that does not meet the preconditions. Its revision is read only if there are any.
-    pub(crate) fn check(&self, revision: impl FnOnce() -> Result<Revision, AbortError>) -> Result<(), HandlerError<ScimApiError>> {
+    pub(crate) fn check(
+        &self,
+        revision: impl FnOnce() -> Result<Revision, AbortError>,
+    ) -> Result<(), HandlerError<ScimApiError>> {
         let is_unconditional = self.if_match.is_none() && self.if_none_match.is_none();
-        if is_unconditional || self.allows_change(revision()?) { Ok(()) } else { Err(ScimApiError::precondition_failed().into()) }
+        if is_unconditional || self.allows_change(revision()?) {
+            Ok(())
+        } else {
+            Err(ScimApiError::precondition_failed().into())
+        }
     }
 
     /// Returns whether `If-Match` allows the request to proceed.
@@ -63,7 +70,11 @@ impl Preconditions {
 }
 
 impl EtagCondition {
-    fn from_header(headers: &HeaderMap, header: &HeaderName, name: &'static str) -> Result<Option<Self>, MalformedConditionError> {
+    fn from_header(
+        headers: &HeaderMap,
+        header: &HeaderName,
+        name: &'static str,
+    ) -> Result<Option<Self>, MalformedConditionError> {
         let mut tags = Vec::new();
         let lines: Vec<_> = headers.get_all(header).iter().collect();
         if lines.is_empty() {

@@ -51,16 +51,22 @@ pub fn filter_matches(resource_type: FuzzResourceType, text: &str, resource: &Ma
 /// The reason why the body was rejected.
 pub fn parse_resource(resource_type: FuzzResourceType, body: &[u8]) -> Result<Map<String, Value>, String> {
     let body = json::parse(body).map_err(|error| error.to_string())?;
-    input::parse_resource(resource_type.kind(), body, &mut IgnoredAttributes::default()).map_err(|error| error.to_string())
+    input::parse_resource(resource_type.kind(), body, &mut IgnoredAttributes::default())
+        .map_err(|error| error.to_string())
 }
 
 /// Applies a PATCH body to a resource, and returns the result.
 ///
 /// # Errors
 /// The reason why the PATCH was rejected.
-pub fn apply_patch(resource_type: FuzzResourceType, body: &[u8], mut resource: Map<String, Value>) -> Result<Map<String, Value>, String> {
+pub fn apply_patch(
+    resource_type: FuzzResourceType,
+    body: &[u8],
+    mut resource: Map<String, Value>,
+) -> Result<Map<String, Value>, String> {
     let body = json::parse(body).map_err(|error| error.to_string())?;
-    let operations = patch::parse(resource_type.kind(), body, &mut IgnoredAttributes::default()).map_err(|error| error.to_string())?;
+    let operations = patch::parse(resource_type.kind(), body, &mut IgnoredAttributes::default())
+        .map_err(|error| error.to_string())?;
     patch::apply(operations, &mut resource).map_err(|error| error.to_string())?;
     Ok(resource)
 }
@@ -68,7 +74,12 @@ pub fn apply_patch(resource_type: FuzzResourceType, body: &[u8], mut resource: M
 /// Lists the names of the attributes that no client may write.
 #[must_use]
 pub fn read_only_attributes(resource_type: FuzzResourceType) -> Vec<&'static str> {
-    resource_type.kind().attributes().filter(|attribute| attribute.is_read_only()).map(|attribute| attribute.name).collect()
+    resource_type
+        .kind()
+        .attributes()
+        .filter(|attribute| attribute.is_read_only())
+        .map(|attribute| attribute.name)
+        .collect()
 }
 
 /// Returns whether a path resolves to an attribute.
@@ -86,5 +97,7 @@ pub fn is_valid_search(body: &[u8]) -> bool {
 /// Returns whether a request's preconditions allow changing this revision; `None` if they are malformed.
 #[must_use]
 pub fn check_preconditions(headers: &HeaderMap, revision: u64) -> Option<bool> {
-    Preconditions::from_headers(headers).ok().map(|conditions| conditions.allows_change(raft_store_core::Revision(revision)))
+    Preconditions::from_headers(headers)
+        .ok()
+        .map(|conditions| conditions.allows_change(raft_store_core::Revision(revision)))
 }

@@ -8,8 +8,8 @@ use woad_http::{BearerError, IncomingRequest, RequestContext, Services};
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
 use woad_identity::{Caller, SourceId};
-use woad_identity_sources::scim_keys;
 use woad_identity_sources::provision::ScimSource;
+use woad_identity_sources::scim_keys;
 
 use crate::error::ScimApiError;
 
@@ -22,7 +22,10 @@ pub(crate) struct AuthenticatedSource {
 
 /// Removes the identity source's ID from the path parameters and returns it. Returns `None` if the path does not belong
 /// to an identity source.
-pub(crate) fn take_source_id(incoming: &IncomingRequest, parameters: &mut Vec<String>) -> Result<Option<SourceId>, ScimApiError> {
+pub(crate) fn take_source_id(
+    incoming: &IncomingRequest,
+    parameters: &mut Vec<String>,
+) -> Result<Option<SourceId>, ScimApiError> {
     if !incoming.parts.uri.path().starts_with("/scim/v2/idm/") || parameters.is_empty() {
         return Ok(None);
     }
@@ -52,7 +55,8 @@ impl AuthenticatedSource {
         let token = token_from_header(&parts.headers)?.ok_or(BearerError::Missing)?;
         services.check_throttle(context, "", token)?;
         let (key, source_ref) = (TokenHash::from_presented(token).ok_or(BearerError::Invalid)?, (&realm.key, &id));
-        let (caller, request) = (Caller::scim_key(source_ref, key, context.client_ip(), context.id.as_ref()), context.store_request());
+        let (caller, request) =
+            (Caller::scim_key(source_ref, key, context.client_ip(), context.id.as_ref()), context.store_request());
         let read = |view: &View<'_>| {
             let Some(is_due) = scim_keys::authenticate(view, source_ref, &key)? else { return Ok(None) };
             Ok(Some((is_due, ScimSource::from_caller(view, &realm.key, &caller)?.can_set_passwords())))

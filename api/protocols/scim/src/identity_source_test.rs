@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::{ADMIN, GROUP, ScimResponse, USER, Fixture};
+use crate::testing::{ADMIN, Fixture, GROUP, ScimResponse, USER};
 
 #[tokio::test]
 async fn source_can_read_and_change_only_its_own_resources() {
@@ -10,7 +10,10 @@ async fn source_can_read_and_change_only_its_own_resources() {
     let extra = json!({ "externalId": "7", "emails": [{ "value": "ann@example.org" }] });
     let local = (fixture.create_user("ann", extra).await.id(), fixture.create_group("atlas", json!({})).await.id());
     fixture.act_as_source("other");
-    let others = (fixture.create_user("bob", json!({ "externalId": "7" })).await.id(), fixture.create_group("cms", json!({})).await.id());
+    let others = (
+        fixture.create_user("bob", json!({ "externalId": "7" })).await.id(),
+        fixture.create_group("cms", json!({})).await.id(),
+    );
     fixture.act_as_source("hr");
     let own = (fixture.create_user("cleo", json!({})).await.id(), fixture.create_group("lhcb", json!({})).await.id());
 
@@ -63,5 +66,5 @@ async fn source_sees_its_own_user_name_even_if_another_user_has_it() {
     let path = format!("/Users/{}", created.id());
     assert_eq!(fixture.get(&path).await.json()["userName"], "admin@hr");
     let error = fixture.patch(&path, json!({ "op": "replace", "path": "userName", "value": "x" })).await;
-    assert!(error.text.contains("identity manager"), "{}", error.text);
+    assert!(error.text.contains("identity source"), "{}", error.text);
 }

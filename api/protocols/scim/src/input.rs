@@ -2,11 +2,11 @@
 //! lists, read-only attributes and undeclared attributes are removed.
 
 use serde_json::{Map, Value};
-use woad_scim_resources::path::{self, ResolvedPath, AttributeSlot, truncate};
+use woad_scim_resources::path::{self, AttributeSlot, ResolvedPath, truncate};
 use woad_scim_resources::schema::{Attribute, AttributeType, ResourceType};
 
-use crate::normalize;
 use crate::ignored::IgnoredAttributes;
+use crate::normalize;
 
 /// The reason that a resource or one of its values was rejected. Messages name attributes, never values.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -112,17 +112,18 @@ fn insert_by_name(
             slot.with_container(out, |fields| insert_attribute(fields, slot.attribute, value, ignored))
         }
         // Some clients use dotted names for the parts of an object: `name.givenName`.
-        Ok(ResolvedPath::Attribute { slot, sub: Some(sub) }) if slot.attribute.is_optional_object() => slot.with_container(out, |fields| {
-            let mut parts = match fields.remove(slot.attribute.name) {
-                Some(Value::Object(parts)) => parts,
-                _ => Map::new(),
-            };
-            insert_attribute(&mut parts, sub, value, ignored).map_err(|error| error.with_parent(slot.attribute))?;
-            if !parts.is_empty() {
-                fields.insert(slot.attribute.name.to_owned(), parts.into());
-            }
-            Ok(())
-        }),
+        Ok(ResolvedPath::Attribute { slot, sub: Some(sub) }) if slot.attribute.is_optional_object() => slot
+            .with_container(out, |fields| {
+                let mut parts = match fields.remove(slot.attribute.name) {
+                    Some(Value::Object(parts)) => parts,
+                    _ => Map::new(),
+                };
+                insert_attribute(&mut parts, sub, value, ignored).map_err(|error| error.with_parent(slot.attribute))?;
+                if !parts.is_empty() {
+                    fields.insert(slot.attribute.name.to_owned(), parts.into());
+                }
+                Ok(())
+            }),
         Err(_) if !name.contains('[') => {
             ignored.add(name);
             Ok(())
@@ -155,7 +156,11 @@ fn insert_attribute(
 }
 
 /// Checks that the resource's own schema is listed. Extensions need not be listed, and unknown schemas are ignored.
-fn check_schemas(kind: &ResourceType, schemas: Option<&Value>, ignored: &mut IgnoredAttributes) -> Result<(), InputError> {
+fn check_schemas(
+    kind: &ResourceType,
+    schemas: Option<&Value>,
+    ignored: &mut IgnoredAttributes,
+) -> Result<(), InputError> {
     let ids = schemas.and_then(Value::as_array).ok_or(InputError::InvalidSchemas(kind.core.id))?;
     let mut core_count = 0;
     for id in ids {
@@ -178,7 +183,8 @@ pub(crate) fn parse_attribute(attribute: &'static Attribute, value: Value) -> Re
         return match value {
             Value::Null => Ok(None),
             Value::Array(values) => {
-                let values = values.into_iter().map(|value| parse_value(attribute, value)).collect::<Result<Vec<_>, _>>()?;
+                let values =
+                    values.into_iter().map(|value| parse_value(attribute, value)).collect::<Result<Vec<_>, _>>()?;
                 Ok((!values.is_empty()).then_some(Value::Array(values)))
             }
             _ => Err(InputError::wrong_type(attribute)),
@@ -233,7 +239,10 @@ pub(crate) fn parse_value(attribute: &'static Attribute, value: Value) -> Result
 ///
 /// # Errors
 /// See [`InputError`].
-pub(crate) fn parse_sub_attributes(attribute: &'static Attribute, value: Value) -> Result<Map<String, Value>, InputError> {
+pub(crate) fn parse_sub_attributes(
+    attribute: &'static Attribute,
+    value: Value,
+) -> Result<Map<String, Value>, InputError> {
     let Value::Object(fields) = value else {
         return Err(InputError::WrongType(attribute.name.to_owned(), "an object"));
     };

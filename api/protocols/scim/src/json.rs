@@ -25,7 +25,8 @@ pub(crate) struct JsonError {
 pub(crate) fn parse(bytes: &[u8]) -> Result<Map<String, Value>, JsonError> {
     let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
     let mut deserializer = serde_json::Deserializer::from_slice(bytes);
-    let value = StrictVisitor { depth: 0 }.deserialize(&mut deserializer).and_then(|value| deserializer.end().map(|()| value));
+    let value =
+        StrictVisitor { depth: 0 }.deserialize(&mut deserializer).and_then(|value| deserializer.end().map(|()| value));
     match value {
         Ok(Value::Object(object)) => Ok(object),
         Ok(_) => Err(JsonError { line: 1, column: 1 }),
@@ -40,7 +41,11 @@ struct StrictVisitor {
 
 impl StrictVisitor {
     fn descend<E: Error>(self) -> Result<Self, E> {
-        if self.depth == MAX_JSON_DEPTH { Err(E::custom("nested too deeply")) } else { Ok(Self { depth: self.depth + 1 }) }
+        if self.depth == MAX_JSON_DEPTH {
+            Err(E::custom("nested too deeply"))
+        } else {
+            Ok(Self { depth: self.depth + 1 })
+        }
     }
 }
 

@@ -11,24 +11,24 @@
 //! Schemas, filters, lists and the resources themselves are in [`woad_scim_resources`]. INDIGO IAM's SCIM dialect, at
 //! `/scim`, is in the crate `woad-indigo`.
 
-mod response;
 mod call;
 mod discovery;
-mod etag;
 mod error;
-mod normalize;
+mod etag;
 #[doc(hidden)]
 pub mod fuzz;
 mod groups;
+mod identity_source;
 mod ignored;
 mod input;
 mod json;
 pub mod limits;
-mod identity_source;
 mod me;
-mod resource;
+mod normalize;
 mod openapi;
 mod patch;
+mod resource;
+mod response;
 mod search;
 mod users;
 
@@ -37,16 +37,16 @@ mod cost_test;
 #[cfg(test)]
 mod http_test;
 #[cfg(test)]
-mod lists_test;
-#[cfg(test)]
 mod identity_source_test;
+#[cfg(test)]
+mod lists_test;
 #[cfg(test)]
 mod permissions_test;
 #[cfg(test)]
 mod testing;
 
 use axum::Router;
-use woad_http::{Route, Routes, Services, ErrorFormat, middleware};
+use woad_http::{ErrorFormat, Route, Routes, Services, middleware};
 
 /// Returns all routes, each with the authentication it requires.
 #[must_use]

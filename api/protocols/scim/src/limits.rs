@@ -11,7 +11,11 @@ pub(crate) const MAX_JSON_DEPTH: usize = 16;
 
 /// The limits above as (name, value, reason), for the configuration reference.
 pub const TABLE: &[(&str, &str, &str)] = &[
-    ("SCIM: concurrent searches that scan all resources", "4", "leaves capacity for the node's other work; further searches wait"),
+    (
+        "SCIM: concurrent searches that scan all resources",
+        "4",
+        "leaves capacity for the node's other work; further searches wait",
+    ),
     ("SCIM: values per attribute in a PATCH", "100", "each value is compared with all others; a record holds 10"),
     ("SCIM: nesting depth of a request body", "16", "no resource reaches a third of this"),
 ];

@@ -3,10 +3,10 @@
 use serde_json::{Value, json};
 use woad_identity::UserId;
 use woad_identity::listing::{ListCache, RealmLists};
-use woad_scim_resources::list::{ListError, ListQuery, ListContext, execute_query_with_limit};
+use woad_scim_resources::list::{ListContext, ListError, ListQuery, execute_query_with_limit};
 use woad_scim_resources::schema::{RESOURCE_TYPES, USERS};
 
-use crate::testing::{SEARCH, ScimResponse, Fixture};
+use crate::testing::{Fixture, SEARCH, ScimResponse};
 
 /// Builds the realm's in-memory lists.
 fn build_lists(fixture: &Fixture) -> RealmLists {
@@ -17,12 +17,25 @@ fn build_lists(fixture: &Fixture) -> RealmLists {
 
 /// Lists users (if `users` is set) or all resource types, with or without the in-memory lists. At most `limit` records
 /// may be scanned.
-fn run_query(fixture: &Fixture, lists: Option<&RealmLists>, limit: usize, users: bool, extra: &Value) -> Result<Value, ListError> {
+fn run_query(
+    fixture: &Fixture,
+    lists: Option<&RealmLists>,
+    limit: usize,
+    users: bool,
+    extra: &Value,
+) -> Result<Value, ListError> {
     let mut body = json!({ "schemas": [SEARCH] });
     body.as_object_mut().unwrap().extend(extra.as_object().cloned().unwrap());
     let query = ListQuery::from_body(body.as_object().cloned().unwrap()).unwrap();
     let kinds = if users { &[&USERS][..] } else { &RESOURCE_TYPES };
-    fixture.read_as_system(|read_access| execute_query_with_limit(limit, ListContext { access: read_access, lists, base: "https://x.example" }, kinds, &query))
+    fixture.read_as_system(|read_access| {
+        execute_query_with_limit(
+            limit,
+            ListContext { access: read_access, lists, base: "https://x.example" },
+            kinds,
+            &query,
+        )
+    })
 }
 
 /// Follows the cursors from the first page to the last, three resources at a time, and returns their ids.
@@ -96,7 +109,11 @@ async fn in_memory_lists_report_totals_beyond_the_scan_limit() {
         (json!({ "filter": "userName co \"19\" and not (title pr)" }), 1, 1),
     ] {
         let response = run_query(&fixture, Some(&in_memory), 5, true, &query).unwrap();
-        assert_eq!((&response["totalResults"], &response["itemsPerPage"]), (&json!(total), &json!(returned)), "{query}");
+        assert_eq!(
+            (&response["totalResults"], &response["itemsPerPage"]),
+            (&json!(total), &json!(returned)),
+            "{query}"
+        );
     }
 }
 

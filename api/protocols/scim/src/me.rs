@@ -6,7 +6,7 @@
 use axum::response::Response;
 use woad_http::{BearerError, Services};
 use woad_identity::access::Permission;
-use woad_scim_resources::visibility;
+use woad_scim_resources::record_part;
 use woad_scim_resources::schema::USERS;
 
 use crate::call::ScimCall;

@@ -86,7 +86,9 @@ fn simple_value(attribute: &Attribute, value: Value) -> Value {
         (AttributeType::Boolean, Value::String(text)) if text.eq_ignore_ascii_case("true") => true.into(),
         (AttributeType::Boolean, Value::String(text)) if text.eq_ignore_ascii_case("false") => false.into(),
         // A required string, such as a name, is not trimmed: it is accepted as sent, or not at all.
-        (AttributeType::String, Value::String(text)) if !attribute.required && !attribute.case_exact => text.trim().into(),
+        (AttributeType::String, Value::String(text)) if !attribute.required && !attribute.case_exact => {
+            text.trim().into()
+        }
         (_, value) => value,
     }
 }

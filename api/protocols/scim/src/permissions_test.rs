@@ -1,10 +1,10 @@
 //! Permission tests: every role with every method on every resource.
 
 use serde_json::{Value, json};
-use woad_identity::role::{self, RoleHolder, Role};
+use woad_identity::role::{self, Role, RoleHolder};
 use woad_identity::{Caller, GroupId, UserId};
 
-use crate::testing::{ADMIN, GROUP, INDIGO_GROUP, INDIGO_USER, PATCH, SEARCH, ScimResponse, USER, Fixture, vo};
+use crate::testing::{ADMIN, Fixture, GROUP, INDIGO_GROUP, INDIGO_USER, PATCH, SEARCH, ScimResponse, USER, vo};
 
 const METHODS: [&str; 5] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
 
@@ -28,7 +28,12 @@ async fn each_role_is_limited_to_its_token_scopes() {
         ("client without scope", Some(fixture.issue_token(None, "storage.read:/")), false, &[Capability::Nothing]),
         ("reading client", Some(fixture.issue_token(None, "scim:read")), false, &[Capability::Read]),
         ("person", Some(fixture.issue_token(Some(ADMIN), "openid")), true, &[Capability::ReadSelf]),
-        ("reading administrator", Some(fixture.issue_token(Some(ADMIN), "openid scim:read")), true, &[Capability::ReadSelf, Capability::Read]),
+        (
+            "reading administrator",
+            Some(fixture.issue_token(Some(ADMIN), "openid scim:read")),
+            true,
+            &[Capability::ReadSelf, Capability::Read],
+        ),
     ];
     let user = json!({ "schemas": [USER], "userName": "victim" });
     let body = json!({ "schemas": [GROUP], "displayName": "group" });
@@ -214,7 +219,8 @@ async fn user_administrator_cannot_manage_more_privileged_users() {
     let [pia, ben] = [2, 3].map(|n| UserId([n; 16]));
     fixture.insert_user(pia, "pia");
     fixture.insert_user(ben, "ben");
-    let (ours, staff) = (fixture.create_group("ours", json!({})).await.id(), fixture.create_group("staff", json!({})).await.id());
+    let (ours, staff) =
+        (fixture.create_group("ours", json!({})).await.id(), fixture.create_group("staff", json!({})).await.id());
     let auditors = RoleHolder::Group(GroupId::parse(&staff).unwrap());
     for (role, holder) in [(Role::UserAdministrator, RoleHolder::User(pia)), (Role::Auditor, auditors)] {
         fixture.run_operation(|tx| role::grant(tx, &vo(), role, holder, None, &Caller::system()));
@@ -247,7 +253,7 @@ async fn user_administrator_cannot_manage_more_privileged_users() {
         let response = fixture.send(method, &path, Some(&token), &[], &text).await;
         assert_eq!(response.status, status, "{method} {path} {text}: {}", response.text);
         if status == 403 {
-            assert!(response.text.contains("more rights"), "{}", response.text);
+            assert!(response.text.contains("more permissions"), "{}", response.text);
         }
     }
     let shown = fixture.get(&format!("/Users/{pia}?attributes={INDIGO_USER}:authorities")).await.json();
@@ -263,7 +269,8 @@ async fn group_managers_create_subgroups_of_their_groups() {
     let fixture = Fixture::new();
     let max = UserId([2; 16]);
     fixture.insert_user(max, "max");
-    let (ours, theirs) = (fixture.create_group("ours", json!({})).await.id(), fixture.create_group("theirs", json!({})).await.id());
+    let (ours, theirs) =
+        (fixture.create_group("ours", json!({})).await.id(), fixture.create_group("theirs", json!({})).await.id());
     let managed = GroupId::parse(&ours).unwrap();
     fixture.run_operation(|tx| woad_identity::group::add_manager(tx, &vo(), managed, max, &Caller::system()));
     let token = fixture.issue_token(Some(max), "openid iam:self.write");

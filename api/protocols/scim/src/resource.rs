@@ -2,18 +2,18 @@
 
 use axum::response::Response;
 use http::{HeaderValue, StatusCode};
-use raft_store_core::{StoreResponse, Freshness, View};
+use raft_store_core::{Freshness, StoreResponse, View};
 use woad_http::idempotency::CreateOutcome;
 use woad_http::{ScimType, Services};
-use woad_identity::access::{WriteAccess, Permission};
+use woad_identity::access::{Permission, WriteAccess};
 use woad_scim_resources::list::RecordReader;
 use woad_scim_resources::projection::Projection;
-use woad_scim_resources::render::{RelatedData, Renderer, RenderedResource, location};
+use woad_scim_resources::render::{RelatedData, RenderedResource, Renderer, location};
 use woad_scim_resources::schema::ResourceType;
 
-use crate::response;
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
+use crate::response;
 
 /// A resource's type and ID.
 pub(crate) type ResourceKey = (&'static ResourceType, [u8; 16]);
@@ -49,10 +49,14 @@ async fn render_resource(
             ReadAuthorization::AfterWrite(committed) => committed.value.read_access(view),
         };
         let Some(record) = RecordReader { access: read_access, kind }.get(id)? else { return Ok(Ok(None)) };
-        Ok(record.render(&Renderer::new(read_access, &call.base_url, RelatedData::from_projection(projection)))?.map(Some))
+        Ok(record
+            .render(&Renderer::new(read_access, &call.base_url, RelatedData::from_projection(projection)))?
+            .map(Some))
     };
     let rendered = call.view(services, freshness, render).await?;
-    rendered.map_err(|error| ScimApiError::bad_request(ScimType::TooMany, error.to_string()))?.ok_or_else(ScimApiError::not_found)
+    rendered
+        .map_err(|error| ScimApiError::bad_request(ScimType::TooMany, error.to_string()))?
+        .ok_or_else(ScimApiError::not_found)
 }
 
 /// Handles `GET`: returns the attributes and extensions that `is_visible` allows, or 304 if the caller already has this
@@ -66,7 +70,8 @@ pub(crate) async fn read(
 ) -> Result<Response, ScimApiError> {
     let conditions = call.conditions()?;
     let projection = resolve_projection(call, key.0)?;
-    let mut rendered = render_resource(services, call, key, &projection, ReadAuthorization::Permission(permission)).await?;
+    let mut rendered =
+        render_resource(services, call, key, &projection, ReadAuthorization::Permission(permission)).await?;
     if !conditions.matches(rendered.revision) {
         return Err(ScimApiError::precondition_failed());
     }
@@ -87,7 +92,8 @@ pub(crate) async fn respond_updated(
     committed: StoreResponse<WriteAccess<'_>>,
     is_visible: impl Fn(&str) -> bool,
 ) -> Result<Response, ScimApiError> {
-    let mut rendered = render_resource(services, call, key, projection, ReadAuthorization::AfterWrite(&committed)).await?;
+    let mut rendered =
+        render_resource(services, call, key, projection, ReadAuthorization::AfterWrite(&committed)).await?;
     rendered.body.retain(|name, _| is_visible(name));
     projection.apply(key.0, &mut rendered.body);
     Ok(response::resource(StatusCode::OK, rendered.body, rendered.revision))
@@ -104,10 +110,13 @@ pub(crate) async fn respond_created(
     let StoreResponse { value: (write_access, creation), revision, age } = committed;
     let (id, replayed) = match creation {
         CreateOutcome::Created(id) => (id, false),
-        CreateOutcome::Replayed(id) => (uuid::Uuid::parse_str(&id).map_err(|_| ScimApiError::not_found())?.into_bytes(), true),
+        CreateOutcome::Replayed(id) => {
+            (uuid::Uuid::parse_str(&id).map_err(|_| ScimApiError::not_found())?.into_bytes(), true)
+        }
     };
     let authorization = StoreResponse { value: write_access, revision, age };
-    let mut rendered = render_resource(services, call, (kind, id), projection, ReadAuthorization::AfterWrite(&authorization)).await?;
+    let mut rendered =
+        render_resource(services, call, (kind, id), projection, ReadAuthorization::AfterWrite(&authorization)).await?;
     projection.apply(kind, &mut rendered.body);
     let uri = location(&call.base_url, kind, &uuid::Uuid::from_bytes(id).to_string());
     let mut response = response::created(rendered.body, rendered.revision, &uri);

@@ -9,13 +9,13 @@ use tokio::time::timeout;
 use woad_http::{ScimError, Services, UnavailableError, run_blocking};
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::RealmLists;
-use woad_scim_resources::list::{self, QueryCost, ListError, ListQuery, ListContext};
-use woad_scim_resources::schema::{GROUPS, ResourceType, RESOURCE_TYPES, USERS};
+use woad_scim_resources::list::{self, ListContext, ListError, ListQuery, QueryCost};
+use woad_scim_resources::schema::{GROUPS, RESOURCE_TYPES, ResourceType, USERS};
 
-use crate::response;
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
 use crate::limits::MAX_LISTS;
+use crate::response;
 
 /// A request that may scan many resources holds one of these permits while it runs.
 static SCAN_PERMITS: Semaphore = Semaphore::const_new(MAX_LISTS);
@@ -76,10 +76,14 @@ async fn respond(
         services.listings.view(&services.store, &call.request(), access, build).await?
     } else {
         let freshness = Freshness::Linearizable;
-        call.view(services, freshness, |view| run_blocking(|| build(call.authorize_read(view, Permission::ReadUsers)?, None))).await?
+        call.view(services, freshness, |view| {
+            run_blocking(|| build(call.authorize_read(view, Permission::ReadUsers)?, None))
+        })
+        .await?
     };
-    let map_error =
-        |error| if error == ListError::ListsNotReady && call.source().is_some() { ListError::TooManyToScan } else { error };
+    let map_error = |error| {
+        if error == ListError::ListsNotReady && call.source().is_some() { ListError::TooManyToScan } else { error }
+    };
     Ok(response::json(StatusCode::OK, &result.map_err(map_error)?))
 }
 

@@ -11,8 +11,8 @@ use woad_identity::opaque::OpaqueToken;
 use woad_identity::user::{self, Authority};
 use woad_identity::{Caller, SourceId, UserId};
 use woad_identity_sources::{SourceChange, scim_keys};
-pub(crate) use woad_test_realm::{TestResponse, vo};
 use woad_test_realm::{TestRealm, call};
+pub(crate) use woad_test_realm::{TestResponse, vo};
 
 pub(crate) const USER: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
 pub(crate) const GROUP: &str = "urn:ietf:params:scim:schemas:core:2.0:Group";
@@ -72,7 +72,9 @@ impl Fixture {
         let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
         let fixture = Self { realm, router: crate::router(services), token, base: "/scim/v2".to_owned(), registry };
         fixture.insert_user(ADMIN, "admin");
-        fixture.run_operation(|tx| user::set_authority(tx, &vo(), ADMIN, Authority::Administrator, true, &Caller::system()));
+        fixture.run_operation(|tx| {
+            user::set_authority(tx, &vo(), ADMIN, Authority::Administrator, true, &Caller::system())
+        });
         fixture
     }
 
@@ -136,7 +138,13 @@ impl Fixture {
     }
 
     /// Sends a request with extra headers as the provisioning client.
-    pub(crate) async fn call_with_headers(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &Value) -> TestResponse {
+    pub(crate) async fn call_with_headers(
+        &self,
+        method: &str,
+        path: &str,
+        headers: &[(&str, &str)],
+        body: &Value,
+    ) -> TestResponse {
         let body = if body.is_null() { String::new() } else { body.to_string() };
         self.send(method, path, Some(&self.token), headers, &body).await
     }

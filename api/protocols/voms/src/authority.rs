@@ -5,18 +5,23 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Freshness, Read as _, StoreError, Timestamp, View};
 use rustls_pki_types::CertificateDer;
-use woad_attribute_certificates::{AttributeCertificateContent, GenericAttribute, IssuanceError, SerialNumber, AttributeCertificateSigner};
+use woad_attribute_certificates::{
+    AttributeCertificateContent, AttributeCertificateSigner, GenericAttribute, IssuanceError, SerialNumber,
+};
 use woad_connectors::{SourceRequestContext, has_queryable_source};
-use woad_grid_certificates::{ValidatedChain, CaTrustStore};
+use woad_grid_certificates::{CaTrustStore, ValidatedChain};
 use woad_http::{ClientCertError, ClientCertValidator, RequestContext, Services};
-use woad_identity::expiry::LifecycleSubject;
 use woad_identity::credential::PresentedCredential as Credential;
+use woad_identity::expiry::LifecycleSubject;
 use woad_identity::user::CertificateIdentity;
-use woad_identity::voms::{self, FqanRequest, VomsAttributes, Fqan, MemberListError, VomsDenial, SignerCache, Vo};
+use woad_identity::voms::{self, Fqan, FqanRequest, MemberListError, SignerCache, Vo, VomsAttributes, VomsDenial};
 use woad_identity::{RealmId, VoName, realm};
 
 use crate::reply::{self, VomsWarning};
-use crate::{AttributeRequest, Dialect, VomsError, ListMembersRequest, VomsMetrics, VomsErrorCode, RequestParseError, VomsRequest, members};
+use crate::{
+    AttributeRequest, Dialect, ListMembersRequest, RequestParseError, VomsError, VomsErrorCode, VomsMetrics,
+    VomsRequest, members,
+};
 
 /// The number of users scanned in one view for a member list.
 const PAGE_SIZE: usize = 1000;
@@ -52,9 +57,14 @@ struct IssuancePlan {
 impl AttributeAuthority {
     /// Creates an authority over this node's state. `trust` returns the current set of trusted CAs.
     #[must_use]
-    pub fn new(services: Services, trust: Arc<dyn Fn() -> Option<Arc<CaTrustStore>> + Send + Sync>, metrics: VomsMetrics) -> Self {
+    pub fn new(
+        services: Services,
+        trust: Arc<dyn Fn() -> Option<Arc<CaTrustStore>> + Send + Sync>,
+        metrics: VomsMetrics,
+    ) -> Self {
         let counters = metrics.clone();
-        let certificates = ClientCertValidator::new(trust, Arc::new(move |reason| counters.record_certificate_rejected(reason)));
+        let certificates =
+            ClientCertValidator::new(trust, Arc::new(move |reason| counters.record_certificate_rejected(reason)));
         Self { services, validator: certificates, signers: SignerCache::default(), metrics }
     }
 
@@ -65,7 +75,12 @@ impl AttributeAuthority {
     }
 
     /// Returns the bytes to send back, after which the connection is closed.
-    pub async fn respond(&self, vo: &VoName, client: &ClientInfo<'_>, requested: Result<VomsRequest, RequestParseError>) -> Vec<u8> {
+    pub async fn respond(
+        &self,
+        vo: &VoName,
+        client: &ClientInfo<'_>,
+        requested: Result<VomsRequest, RequestParseError>,
+    ) -> Vec<u8> {
         let (dialect, response) = match &requested {
             Err(rejection) => (rejection.dialect, Err(rejection.error.clone())),
             Ok(request) => {
@@ -91,21 +106,41 @@ impl AttributeAuthority {
 
     /// Validates the client's certificate and returns its identity. If `allow_host` is set, a server-only certificate is
     /// accepted too.
-    fn validate_client_certificate(&self, client: &ClientInfo<'_>, allow_host: bool) -> Result<ValidatedChain, VomsError> {
-        let validated = if allow_host { self.validator.validate_host(client.chain) } else { self.validator.validate_client(client.chain) };
+    fn validate_client_certificate(
+        &self,
+        client: &ClientInfo<'_>,
+        allow_host: bool,
+    ) -> Result<ValidatedChain, VomsError> {
+        let validated = if allow_host {
+            self.validator.validate_host(client.chain)
+        } else {
+            self.validator.validate_client(client.chain)
+        };
         validated.map_err(|error| match error {
-            ClientCertError::Missing => VomsError::new(VomsErrorCode::UnauthenticatedClient, "a client certificate is needed"),
+            ClientCertError::Missing => {
+                VomsError::new(VomsErrorCode::UnauthenticatedClient, "a client certificate is needed")
+            }
             ClientCertError::NoTrustedCas => VomsError::new(VomsErrorCode::Unavailable, error.to_string()),
-            error => VomsError::new(VomsErrorCode::UnauthenticatedClient, format!("your certificate was refused: {error}")),
+            error => {
+                VomsError::new(VomsErrorCode::UnauthenticatedClient, format!("your certificate was refused: {error}"))
+            }
         })
     }
 
-    async fn handle_attributes(&self, vo: &VoName, client: &ClientInfo<'_>, params: &AttributeRequest) -> Result<Vec<u8>, VomsError> {
+    async fn handle_attributes(
+        &self,
+        vo: &VoName,
+        client: &ClientInfo<'_>,
+        params: &AttributeRequest,
+    ) -> Result<Vec<u8>, VomsError> {
         let presented = self.validate_client_certificate(client, false)?;
-        let identity = CertificateIdentity::from_der(&presented.certificate)
-            .map_err(|error| VomsError::new(VomsErrorCode::UnauthenticatedClient, format!("your certificate: {error}")))?;
+        let identity = CertificateIdentity::from_der(&presented.certificate).map_err(|error| {
+            VomsError::new(VomsErrorCode::UnauthenticatedClient, format!("your certificate: {error}"))
+        })?;
         let held = voms::proxy_fqans(&presented.attribute_certificates, Some(vo));
-        let plan = self.authorize(vo, client, &identity, &FqanRequest { proxy_fqans: held, ..params.requested.clone() }).await??;
+        let plan = self
+            .authorize(vo, client, &identity, &FqanRequest { proxy_fqans: held, ..params.requested.clone() })
+            .await??;
         if let Dialect::Xml { base64, .. } = params.dialect
             && params.list_only
         {
@@ -152,7 +187,10 @@ impl AttributeAuthority {
         client: &ClientInfo<'_>,
         identity: &CertificateIdentity,
     ) -> Result<(), VomsError> {
-        match SourceRequestContext::anonymous(&self.services, &client.context).confirm_user(realm, Credential::Certificate(identity)).await {
+        match SourceRequestContext::anonymous(&self.services, &client.context)
+            .confirm_user(realm, Credential::Certificate(identity))
+            .await
+        {
             Ok(true) => Ok(()),
             Ok(false) => {
                 let (subject, issuer) = (identity.subject.as_str().to_owned(), identity.issuer.as_str().to_owned());
@@ -171,7 +209,10 @@ impl AttributeAuthority {
         requested: &FqanRequest,
     ) -> Result<Result<IssuancePlan, VomsError>, AbortError> {
         let Some(vo) = voms::find_by_name(view, name)? else {
-            return Ok(Err(VomsError::new(VomsErrorCode::InternalError, format!("the VO {name} is not served any more"))));
+            return Ok(Err(VomsError::new(
+                VomsErrorCode::InternalError,
+                format!("the VO {name} is not served any more"),
+            )));
         };
         let attributes = match voms::resolve_attributes(view, &vo, identity, requested)? {
             Ok(attributes) => attributes,
@@ -263,7 +304,12 @@ impl AttributeAuthority {
         Ok(reply::render_certificate(params.dialect, vo.as_str(), &issued.der, &warnings))
     }
 
-    async fn handle_members(&self, vo: &VoName, client: &ClientInfo<'_>, params: &ListMembersRequest) -> Result<Vec<u8>, VomsError> {
+    async fn handle_members(
+        &self,
+        vo: &VoName,
+        client: &ClientInfo<'_>,
+        params: &ListMembersRequest,
+    ) -> Result<Vec<u8>, VomsError> {
         self.validate_client_certificate(client, true)?;
         if params.vo != vo.as_str() {
             return Err(VomsError::new(VomsErrorCode::UnknownPath, format!("only the VO {vo} is served here")));

@@ -8,10 +8,10 @@ use base64::prelude::BASE64_STANDARD;
 use rustls_pki_types::pem::PemObject as _;
 use rustls_pki_types::{CertificateDer, UnixTime};
 use woad_attribute_certificates::AttributeCertificate;
-use woad_grid_certificates::{ExpiredCrlPolicy, CaTrustStore};
+use woad_grid_certificates::{CaTrustStore, ExpiredCrlPolicy};
 use woad_http::{Peer, RequestContext, Services};
+use woad_identity::aup::{self, AupPatch, SignatureRenewal};
 use woad_identity::expiry::LifecycleSubject;
-use woad_identity::aup::{self, SignatureRenewal, AupPatch};
 use woad_identity::{Caller, VoName, voms};
 
 use crate::testing::{Fixture, test_data_path, vo};
@@ -25,10 +25,14 @@ async fn request_fqans(fixture: &Fixture, chain: &str, fqans: &str) -> (Vec<Stri
 }
 
 async fn request_fqans_with(services: Services, chain: &str, fqans: &str) -> (Vec<String>, String) {
-    let trust = CaTrustStore::open(Path::new(&test_data_path("pki/certificates")), ExpiredCrlPolicy::Reject, UnixTime::now()).unwrap();
+    let trust =
+        CaTrustStore::open(Path::new(&test_data_path("pki/certificates")), ExpiredCrlPolicy::Reject, UnixTime::now())
+            .unwrap();
     let trust = Arc::new(trust);
-    let authority = AttributeAuthority::new(services, Arc::new(move || Some(Arc::clone(&trust))), VomsMetrics::new().unwrap());
-    let chain: Vec<_> = CertificateDer::pem_file_iter(test_data_path(chain)).unwrap().collect::<Result<_, _>>().unwrap();
+    let authority =
+        AttributeAuthority::new(services, Arc::new(move || Some(Arc::clone(&trust))), VomsMetrics::new().unwrap());
+    let chain: Vec<_> =
+        CertificateDer::pem_file_iter(test_data_path(chain)).unwrap().collect::<Result<_, _>>().unwrap();
     let request = format!("GET /generate-ac?fqans={fqans} HTTP/1.1\r\nHost: localhost\r\n\r\n");
     let request = RequestParser::new().push(request.as_bytes()).transpose().unwrap();
     let client = ClientInfo { chain: &chain, context: RequestContext::new(Peer::Unknown) };

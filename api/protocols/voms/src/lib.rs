@@ -25,4 +25,4 @@ pub use dialect::{Base64Alphabet, Dialect};
 pub use error::{VomsError, VomsErrorCode};
 pub use json::routes;
 pub use metrics::VomsMetrics;
-pub use request::{AttributeRequest, RequestParser, ListMembersRequest, RequestParseError, VomsRequest, limits};
+pub use request::{AttributeRequest, ListMembersRequest, RequestParseError, RequestParser, VomsRequest, limits};

@@ -60,7 +60,9 @@ mod tests {
                 body.contains(&format!("soapenc:arrayType=\"soapenc:string[{count}]\" xsi:type=\"soapenc:Array\""))
             );
             let elements = xml::parse(body.as_bytes()).unwrap();
-            let found = elements.iter().filter(|render_item| render_item.depth == 4 && render_item.name == "getGridmapUsersReturn");
+            let found = elements
+                .iter()
+                .filter(|render_item| render_item.depth == 4 && render_item.name == "getGridmapUsersReturn");
             assert_eq!(found.map(|render_item| render_item.text.clone()).collect::<Vec<_>>(), subjects);
         }
     }

@@ -18,8 +18,7 @@ impl VomsMetrics {
     /// # Errors
     /// Never in practice, since the names are constants; the `Result` comes from the library.
     pub fn new() -> prometheus::Result<Self> {
-        let requests =
-            "Requests to VOMS listeners, by VO, protocol and outcome: issued, members, or the reason for the \
+        let requests = "Requests to VOMS listeners, by VO, protocol and outcome: issued, members, or the reason for the \
              rejection.";
         let requests =
             IntCounterVec::new(Opts::new("woad_voms_requests_total", requests), &["vo", "protocol", "outcome"])?;

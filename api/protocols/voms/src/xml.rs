@@ -95,7 +95,8 @@ mod tests {
     #[test]
     fn elements_are_parsed_with_their_own_text() {
         let document = "<?xml version=\"1.0\" encoding = \"US-ASCII\"?>\n<a:x y='1'> 1 <!-- - --><b>&lt;&#65;<![CDATA[&]]></b>2<c/></a:x>\n";
-        let element = |depth, name: &str, text: &str| XmlElement { depth, name: name.to_owned(), text: text.to_owned() };
+        let element =
+            |depth, name: &str, text: &str| XmlElement { depth, name: name.to_owned(), text: text.to_owned() };
         assert_eq!(
             parse(document.as_bytes()).unwrap(),
             [element(0, "x", "1 2"), element(1, "b", "<A&"), element(1, "c", "")]

@@ -8,15 +8,17 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use tokio::time::timeout;
-use woad_identity::{ErrorClass, SourceId, RealmId, ClassifiedError, realm};
+use woad_identity::{ClassifiedError, ErrorClass, RealmId, SourceId, realm};
 use woad_identity_sources::provider::UpstreamIdentity;
-use woad_identity_sources::{SourceChange, Claims, SourceKind, SourceChangeError, MappingPreview, SourceAttributes, build_draft, setting};
+use woad_identity_sources::{
+    Claims, MappingPreview, SourceAttributes, SourceChange, SourceChangeError, SourceKind, build_draft, setting,
+};
 
-use crate::error::ConnectorError;
-use crate::ldap::{self, LdapConnection, LookupOutcome, PagedSearch, LookupKey};
 use crate::connector::SourceConnector;
-use crate::saml_sp;
 use crate::context::SourceRequestContext;
+use crate::error::ConnectorError;
+use crate::ldap::{self, LdapConnection, LookupKey, LookupOutcome, PagedSearch};
+use crate::saml_sp;
 
 /// The total timeout for all servers of a directory, or for all metadata feeds.
 const TEST_TIMEOUT: Duration = Duration::from_secs(8);
@@ -94,13 +96,20 @@ async fn test_directory(connector: Arc<SourceConnector>) -> Result<ConnectionTes
     for server in source.items(setting::SERVERS) {
         let at_server = async {
             let mut connection = LdapConnection::open(&connector, server).await?;
-            let users = PagedSearch::new(&connector, (source.text(setting::BASE), source.text(setting::FILTER)), &no_attributes);
+            let users = PagedSearch::new(
+                &connector,
+                (source.text(setting::BASE), source.text(setting::FILTER)),
+                &no_attributes,
+            );
             let (users, more) = users.collect_at_least(&mut connection, 1).await?;
-            let (filter, mut result) =
-                (source.text(setting::GROUP_FILTER), ConnectionTestResponse { people: Some(users.len()), groups: None, more });
+            let (filter, mut result) = (
+                source.text(setting::GROUP_FILTER),
+                ConnectionTestResponse { people: Some(users.len()), groups: None, more },
+            );
             if !filter.is_empty() {
-                let (groups, more) =
-                    PagedSearch::new(&connector, (ldap::group_base(source), filter), &no_attributes).collect_at_least(&mut connection, 1).await?;
+                let (groups, more) = PagedSearch::new(&connector, (ldap::group_base(source), filter), &no_attributes)
+                    .collect_at_least(&mut connection, 1)
+                    .await?;
                 (result.groups, result.more) = (Some(groups.len()), result.more || more);
             }
             Ok(result)
@@ -110,7 +119,10 @@ async fn test_directory(connector: Arc<SourceConnector>) -> Result<ConnectionTes
     Ok(findings)
 }
 
-async fn test_connection(connector: &Arc<SourceConnector>, now_ms: u64) -> Result<ConnectionTestResponse, ConnectorError> {
+async fn test_connection(
+    connector: &Arc<SourceConnector>,
+    now_ms: u64,
+) -> Result<ConnectionTestResponse, ConnectorError> {
     let source = connector.source();
     if source.has_endpoint() {
         connector.test_endpoint().await?;
@@ -120,19 +132,27 @@ async fn test_connection(connector: &Arc<SourceConnector>, now_ms: u64) -> Resul
         connector.fetch_keys(&connector.discover().await?).await?;
     }
     if source.kind == SourceKind::Saml {
-        timeout(TEST_TIMEOUT, saml_sp::test_feeds(connector, now_ms / 1000)).await.unwrap_or(Err(ConnectorError::Timeout))?;
+        timeout(TEST_TIMEOUT, saml_sp::test_feeds(connector, now_ms / 1000))
+            .await
+            .unwrap_or(Err(ConnectorError::Timeout))?;
     }
     if source.kind != SourceKind::Ldap {
         return Ok(ConnectionTestResponse::default());
     }
-    timeout(TEST_TIMEOUT, ldap::run_isolated(test_directory(Arc::clone(connector)))).await.unwrap_or(Err(ConnectorError::Timeout))
+    timeout(TEST_TIMEOUT, ldap::run_isolated(test_directory(Arc::clone(connector))))
+        .await
+        .unwrap_or(Err(ConnectorError::Timeout))
 }
 
 /// Connects with the settings that a change would produce. Writes nothing.
 ///
 /// # Errors
 /// See [`ConnectionTestResult`].
-pub async fn run(context: &SourceRequestContext<'_>, source_key: (&RealmId, &SourceId), change: &SourceChange) -> ConnectionTestResult<ConnectionTestResponse> {
+pub async fn run(
+    context: &SourceRequestContext<'_>,
+    source_key: (&RealmId, &SourceId),
+    change: &SourceChange,
+) -> ConnectionTestResult<ConnectionTestResponse> {
     let result = async {
         match draft_connector(context, source_key, change).await? {
             Ok((connector, now_ms)) => test_connection(&connector, now_ms).await.map(Ok),
@@ -146,7 +166,11 @@ pub async fn run(context: &SourceRequestContext<'_>, source_key: (&RealmId, &Sou
 ///
 /// # Errors
 /// See [`ConnectionTestResult`].
-pub async fn run_before_saving(context: &SourceRequestContext<'_>, source_key: (&RealmId, &SourceId), change: &SourceChange) -> ConnectionTestResult<()> {
+pub async fn run_before_saving(
+    context: &SourceRequestContext<'_>,
+    source_key: (&RealmId, &SourceId),
+    change: &SourceChange,
+) -> ConnectionTestResult<()> {
     let result = async {
         match draft_connector(context, source_key, change).await? {
             Ok((connector, now_ms)) if connector.source().is_on(setting::ENABLED) => {
@@ -163,7 +187,8 @@ async fn preview_user(
     (connector, now_ms): (Arc<SourceConnector>, u64),
     subject: &str,
 ) -> Result<Result<MappingPreview, ConnectionTestError>, ConnectorError> {
-    let (source, no_user) = (connector.source(), |reason: &str| Ok(Err(ConnectionTestError::NoUserToPreview(reason.to_owned()))));
+    let (source, no_user) =
+        (connector.source(), |reason: &str| Ok(Err(ConnectionTestError::NoUserToPreview(reason.to_owned()))));
     let (attributes, account) = if source.kind == SourceKind::Ldap {
         match ldap::look_up_user(&connector, LookupKey::Login(subject.trim().to_owned()), None, now_ms).await? {
             LookupOutcome::Found(attributes) => (attributes, None),
@@ -171,10 +196,17 @@ async fn preview_user(
         }
     } else {
         let Ok(claims) = serde_json::from_str::<Map<String, Value>>(subject) else {
-            return no_user("this identity source cannot be queried without the user: pass their claims as a JSON object");
+            return no_user(
+                "this identity source cannot be queried without the user: pass their claims as a JSON object",
+            );
         };
         let attributes = SourceAttributes { claims: Claims::from_json(&claims), ..SourceAttributes::default() };
-        (attributes, UpstreamIdentity::from_claims(source, claims).filter(|_| source.kind.is_oauth()).map(|identity| identity.account))
+        (
+            attributes,
+            UpstreamIdentity::from_claims(source, claims)
+                .filter(|_| source.kind.is_oauth())
+                .map(|identity| identity.account),
+        )
     };
     let mut user = match connector.mapping.map_user(&attributes) {
         Ok(user) => user,
@@ -185,8 +217,14 @@ async fn preview_user(
     }
     let previewed = context.services.store.transact(&context.request, |tx| {
         let Some(realm) = realm::get(tx, &source.realm)? else { return Ok(TxDecision::NoWrite(None)) };
-        Ok(woad_identity_sources::preview_mapping(tx, &realm, source, (&attributes, &user, account.as_ref()), &context.caller)?
-            .map(Some))
+        Ok(woad_identity_sources::preview_mapping(
+            tx,
+            &realm,
+            source,
+            (&attributes, &user, account.as_ref()),
+            &context.caller,
+        )?
+        .map(Some))
     });
     previewed.await?.value.map(Ok).ok_or(ConnectorError::SettingsChanged)
 }
@@ -196,7 +234,12 @@ async fn preview_user(
 ///
 /// # Errors
 /// See [`ConnectionTestResult`].
-pub async fn preview(context: &SourceRequestContext<'_>, source_key: (&RealmId, &SourceId), change: &SourceChange, subject: &str) -> ConnectionTestResult<MappingPreview> {
+pub async fn preview(
+    context: &SourceRequestContext<'_>,
+    source_key: (&RealmId, &SourceId),
+    change: &SourceChange,
+    subject: &str,
+) -> ConnectionTestResult<MappingPreview> {
     let result = async {
         match draft_connector(context, source_key, change).await? {
             Ok(draft) => preview_user(context, draft, subject).await,

@@ -9,12 +9,12 @@ use http::{HeaderMap, HeaderValue, Method};
 use parking_lot::Mutex;
 use raft_store_core::{AbortError, Read};
 use woad_http::{Metrics, Services};
-use woad_identity::{SourceId, RealmId, identity_source};
-use woad_identity_sources::{UserMapping, SourceConfig, setting};
-use woad_outgoing::{OutgoingResponse, OutgoingRequest, OutgoingClient, RequestPurpose, TlsOverrides};
+use woad_identity::{RealmId, SourceId, identity_source};
+use woad_identity_sources::{SourceConfig, UserMapping, setting};
+use woad_outgoing::{OutgoingClient, OutgoingRequest, OutgoingResponse, RequestPurpose, TlsOverrides};
 
 use crate::error::ConnectorError;
-use crate::{user_refresh, ldap, provider, saml_sp};
+use crate::{ldap, provider, saml_sp, user_refresh};
 
 /// The maximum size of an HTTPS response.
 const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
@@ -98,7 +98,8 @@ impl SourceConnector {
             all.0.lock().remove(&key);
             return Ok(None);
         };
-        let connector = Self::new(services, &source).map_err(|_| AbortError::corrupt("settings of an identity source"))?;
+        let connector =
+            Self::new(services, &source).map_err(|_| AbortError::corrupt("settings of an identity source"))?;
         Ok(Some(if source.revision.is_committed() { all.insert_or_reuse(key, connector) } else { connector }))
     }
 
@@ -112,7 +113,9 @@ impl SourceConnector {
         realm: &RealmId,
         predicate: impl Fn(&SourceConfig) -> bool,
     ) -> Result<Vec<Arc<Self>>, AbortError> {
-        let all = SourceConfig::list(read, realm)?.into_iter().filter(|source| source.is_on(setting::ENABLED) && predicate(source));
+        let all = SourceConfig::list(read, realm)?
+            .into_iter()
+            .filter(|source| source.is_on(setting::ENABLED) && predicate(source));
         all.filter_map(|source| Self::get(services, read, realm, &source.id).transpose()).collect()
     }
 
@@ -139,7 +142,8 @@ impl SourceConnector {
         }
         let trust = TlsOverrides { certificates: self.source().text(setting::CERTIFICATE), identity: request.identity };
         let body = Bytes::copy_from_slice(request.form.as_bytes());
-        let call = OutgoingRequest { method, url: request.url, headers, body, max_response_bytes: MAX_RESPONSE_BYTES, trust };
+        let call =
+            OutgoingRequest { method, url: request.url, headers, body, max_response_bytes: MAX_RESPONSE_BYTES, trust };
         Ok(self.outgoing()?.request(RequestPurpose::IdentitySources, call).await?)
     }
 

@@ -6,7 +6,7 @@ use woad_identity::realm::{self, Realms};
 use woad_identity::user::LinkedIdentity;
 use woad_identity::{Caller, UserId};
 use woad_identity_sources::groups::{self, GroupPath, ResolvedGroup};
-use woad_identity_sources::{MappedUser, SourceConfig, UpsertOutcome, UpsertRequest, upsert};
+use woad_identity_sources::{MappedUser, SourceConfig, UpsertOutcome, UpsertRequest, upsert_user};
 
 use crate::error::ConnectorError;
 
@@ -34,7 +34,11 @@ impl<'a> SourceRequestContext<'a> {
     /// Creates the context for an unauthenticated request.
     #[must_use]
     pub fn anonymous(services: &'a Services, context: &RequestContext) -> Self {
-        Self { services, request: context.store_request(), caller: Caller::anonymous(context.client_ip(), context.id.as_ref()) }
+        Self {
+            services,
+            request: context.store_request(),
+            caller: Caller::anonymous(context.client_ip(), context.id.as_ref()),
+        }
     }
 
     pub(crate) async fn view<A: Send>(
@@ -78,7 +82,8 @@ impl<'a> SourceRequestContext<'a> {
         for chunk in paths.chunks(GROUPS_PER_TRANSACTION) {
             let seed = self.services.random()?;
             let resolve = |tx: &mut Tx<'_>, _: &StoredRecord<Realms>| {
-                chunk.iter()
+                chunk
+                    .iter()
                     .map(|path| groups::find_or_create(tx, source, path, &seed, &self.caller))
                     .collect::<Result<Vec<_>, _>>()
             };
@@ -105,8 +110,14 @@ impl<'a> SourceRequestContext<'a> {
             }
         }
         let fresh_id = can_create.then_some(UserId::from_random(self.services.random()?));
-        let update =
-            UpsertRequest { user, groups: paths.map(|_| resolved.as_slice()), account, new_user_id: fresh_id, read_ms, allow_suspend: true };
+        let update = UpsertRequest {
+            user,
+            groups: paths.map(|_| resolved.as_slice()),
+            account,
+            new_user_id: fresh_id,
+            read_ms,
+            allow_suspend: true,
+        };
         let upserted = self.upsert_fully(source, &update).await?;
         notes.extend(upserted.notes.iter().cloned());
         if !notes.is_empty() {
@@ -117,8 +128,14 @@ impl<'a> SourceRequestContext<'a> {
     }
 
     /// Applies an update in as many transactions as it needs. Returns the outcome of the first.
-    pub(crate) async fn upsert_fully(&self, source: &SourceConfig, update: &UpsertRequest<'_>) -> Result<UpsertOutcome, ConnectorError> {
-        let step = || self.transact(source, WriteMode::Commit, |tx, realm| upsert_user(tx, realm, source, update, &self.caller));
+    pub(crate) async fn upsert_fully(
+        &self,
+        source: &SourceConfig,
+        update: &UpsertRequest<'_>,
+    ) -> Result<UpsertOutcome, ConnectorError> {
+        let step = || {
+            self.transact(source, WriteMode::Commit, |tx, realm| upsert_user(tx, realm, source, update, &self.caller))
+        };
         let first = step().await?;
         let mut more = first.has_more;
         while more {

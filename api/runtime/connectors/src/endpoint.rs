@@ -9,12 +9,12 @@ use serde_json::{Map, Value};
 use tokio::time::timeout;
 use url::form_urlencoded::Serializer;
 use woad_identity_sources::endpoint::EndpointResponse;
-use woad_identity_sources::{Claims, SourceKind, MappedUser, SourceAttributes, setting};
+use woad_identity_sources::{Claims, MappedUser, SourceAttributes, SourceKind, setting};
 use woad_outgoing::OutgoingResponse;
 use zeroize::Zeroizing;
 
-use crate::error::ConnectorError;
 use crate::connector::{HttpsRequest, SourceConnector};
+use crate::error::ConnectorError;
 
 /// The timeout of a request. It is short because token issuance waits for it.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
@@ -36,8 +36,12 @@ impl SourceConnector {
                 ("", "") => String::new(),
                 (user, password) => format!("Basic {}", BASE64_STANDARD.encode(format!("{user}:{password}"))),
             });
-        let request =
-            HttpsRequest { url, authorization: &authorization, form, identity: source.secret(setting::ENDPOINT_IDENTITY) };
+        let request = HttpsRequest {
+            url,
+            authorization: &authorization,
+            form,
+            identity: source.secret(setting::ENDPOINT_IDENTITY),
+        };
         timeout(REQUEST_TIMEOUT, self.send_https(request)).await.map_err(|_| ConnectorError::Timeout)?
     }
 
@@ -86,7 +90,11 @@ impl SourceConnector {
     }
 
     /// Verifies a user name and password at the endpoint and returns the user, or `None` if the endpoint rejects them.
-    pub(crate) async fn authenticate_at_endpoint(&self, login: &str, password: &str) -> Result<Option<MappedUser>, ConnectorError> {
+    pub(crate) async fn authenticate_at_endpoint(
+        &self,
+        login: &str,
+        password: &str,
+    ) -> Result<Option<MappedUser>, ConnectorError> {
         let form = Zeroizing::new(
             Serializer::new(String::new()).extend_pairs([("userid", login), ("password", password)]).finish(),
         );
@@ -99,7 +107,8 @@ impl SourceConnector {
         let mut claims: Map<String, Value> = parse_response(&response)?;
         claims.entry("userid").or_insert_with(|| login.into());
         let attributes = SourceAttributes { claims: Claims::from_json(&claims), ..SourceAttributes::default() };
-        let mut user = self.mapping.map_user(&attributes).map_err(|error| ConnectorError::BadResponse(error.to_string()))?;
+        let mut user =
+            self.mapping.map_user(&attributes).map_err(|error| ConnectorError::BadResponse(error.to_string()))?;
         self.mapping.apply_endpoint_response(&mut user, &parse_response(&response)?);
         Ok(Some(user))
     }

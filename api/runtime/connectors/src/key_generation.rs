@@ -15,7 +15,11 @@ use crate::context::SourceRequestContext;
 ///
 /// # Errors
 /// When the caller lacks permission, or the store fails.
-pub async fn with_generated_key(source_context: &SourceRequestContext<'_>, realm: &RealmId, mut change: SourceChange) -> Result<SourceChange, StoreError> {
+pub async fn with_generated_key(
+    source_context: &SourceRequestContext<'_>,
+    realm: &RealmId,
+    mut change: SourceChange,
+) -> Result<SourceChange, StoreError> {
     if !change.needs_saml_key() && !change.is_joining_federation() {
         return Ok(change);
     }
@@ -23,7 +27,8 @@ pub async fn with_generated_key(source_context: &SourceRequestContext<'_>, realm
         access::authorize(view, realm, &source_context.caller, Permission::Administer)?;
         Ok((view.now().seconds(), realm::get(view, realm)?.map(|realm| realm.row.issuer.into())))
     };
-    let (now, issuer) = source_context.services.store.view(&source_context.request, Freshness::Linearizable, read).await?.value;
+    let (now, issuer) =
+        source_context.services.store.view(&source_context.request, Freshness::Linearizable, read).await?.value;
     // If no key could be generated, validation rejects the settings and says why.
     let generated = if change.is_joining_federation() {
         vec![(setting::PRIVATE_KEY, generate_client_key()), (setting::CLIENT_ID, issuer)]

@@ -6,14 +6,14 @@ use raft_store_core::{AbortError, Freshness, Read as _, TxDecision, View};
 use woad_http::SignInPermit;
 use woad_identity::RealmId;
 use woad_identity::credential::PresentedCredential;
-use woad_identity::signin::{self, SignInAttempt, PasswordChecker, PasswordProof};
-use woad_identity_sources::{SourceKind, MappedUser, SourceConfig, setting, record_sign_in};
+use woad_identity::signin::{self, PasswordChecker, PasswordProof, SignInAttempt};
+use woad_identity_sources::{MappedUser, SourceConfig, SourceKind, record_sign_in, setting};
 use zeroize::Zeroizing;
 
-use crate::error::ConnectorError;
-use crate::ldap::{self, LookupOutcome, LookupKey};
 use crate::connector::SourceConnector;
 use crate::context::{SourceRequestContext, WriteMode};
+use crate::error::ConnectorError;
+use crate::ldap::{self, LookupKey, LookupOutcome};
 
 /// Returns the identity sources that may know the user of an attempt, each with the key to look up.
 fn candidate_sources(
@@ -22,18 +22,23 @@ fn candidate_sources(
     (realm, login): (&RealmId, &str),
     checker: PasswordChecker<'_>,
 ) -> Result<Vec<(Arc<SourceConnector>, LookupKey)>, AbortError> {
-    let connectors = SourceConnector::list_enabled(source_context.services, view, realm, |source| source.kind.checks_passwords())?;
+    let connectors =
+        SourceConnector::list_enabled(source_context.services, view, realm, |source| source.kind.checks_passwords())?;
     if let PasswordChecker::Source(id, user) = checker {
-        let Some(connector) = connectors.into_iter().find(|connector| connector.source().id == *id) else { return Ok(Vec::new()) };
+        let Some(connector) = connectors.into_iter().find(|connector| connector.source().id == *id) else {
+            return Ok(Vec::new());
+        };
         let managed = connector.source().find_user(view, user)?.and_then(|person| person.row.managed);
         let key = managed.map(|managed| LookupKey::for_existing_user(connector.source(), &managed));
         return Ok(key.map(|key| (connector, key)).into_iter().collect());
     }
     // A user whose name is already taken here signs in with the source's ID as a suffix.
-    let suffixed =
-        |source: &SourceConfig| login.strip_suffix(source.id.as_str())?.strip_suffix('@').filter(|name| !name.contains('@'));
-    let selected =
-        connectors.iter().find_map(|connector| Some((Arc::clone(connector), LookupKey::Login(suffixed(connector.source())?.to_owned()))));
+    let suffixed = |source: &SourceConfig| {
+        login.strip_suffix(source.id.as_str())?.strip_suffix('@').filter(|name| !name.contains('@'))
+    };
+    let selected = connectors.iter().find_map(|connector| {
+        Some((Arc::clone(connector), LookupKey::Login(suffixed(connector.source())?.to_owned())))
+    });
     Ok(match selected {
         Some(selected) => vec![selected],
         None => connectors.into_iter().map(|connector| (connector, LookupKey::Login(login.to_owned()))).collect(),
@@ -63,8 +68,15 @@ async fn query_source(
         LookupOutcome::NotFound => PasswordVerdict::UnknownUser,
         LookupOutcome::WrongPassword => PasswordVerdict::Rejected,
         LookupOutcome::Found(attributes) => {
-            let mut user = connector.mapping.map_user(&attributes).map_err(|error| ConnectorError::BadResponse(error.to_string()))?;
-            if connector.enrich_from_endpoint(&mut user).await? { PasswordVerdict::Accepted(Box::new(user)) } else { PasswordVerdict::Rejected }
+            let mut user = connector
+                .mapping
+                .map_user(&attributes)
+                .map_err(|error| ConnectorError::BadResponse(error.to_string()))?;
+            if connector.enrich_from_endpoint(&mut user).await? {
+                PasswordVerdict::Accepted(Box::new(user))
+            } else {
+                PasswordVerdict::Rejected
+            }
         }
     })
 }
@@ -82,8 +94,9 @@ async fn verify_at_sources(
     let (candidates, now_ms) = source_context.view(Freshness::Local, read).await?;
     let mut failure = None;
     for (connector, key) in candidates {
-        let verdict =
-            query_source(&connector, key, password, now_ms).await.inspect_err(|error| connector.record_failure("password", error));
+        let verdict = query_source(&connector, key, password, now_ms)
+            .await
+            .inspect_err(|error| connector.record_failure("password", error));
         let person = match verdict {
             Ok(PasswordVerdict::Accepted(person)) => person,
             Ok(PasswordVerdict::Rejected) => {
@@ -150,7 +163,10 @@ pub async fn verify_password(
     password: Zeroizing<String>,
 ) -> Result<PasswordProof, ConnectorError> {
     // Always compute a hash, so that directories cannot be queried faster than local passwords are checked.
-    let proof = source_context.services.verify_password::<ConnectorError>(&source_context.request, attempt, password.clone()).await?;
+    let proof = source_context
+        .services
+        .verify_password::<ConnectorError>(&source_context.request, attempt, password.clone())
+        .await?;
     drop(turn);
     let checked = if attempt.checker() == PasswordChecker::LocalHash {
         // Users of a provider with an endpoint may have a local password.

@@ -9,18 +9,18 @@ use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use raft_store_core::{AbortError, Freshness, Read as _, StoreError, StoredRecord, View};
 use woad_http::{RequestContext, Services};
-use woad_identity::opaque::TokenHash;
 use woad_identity::credential::PresentedCredential;
+use woad_identity::opaque::TokenHash;
 use woad_identity::realm::{self, Realms};
 use woad_identity::user::{SourceLink, Users};
 use woad_identity::{RealmId, UserId};
 use woad_identity_sources::presence::set_missing;
-use woad_identity_sources::{SourceKind, MappedUser, SourceConfig, sync_runs, setting};
+use woad_identity_sources::{MappedUser, SourceConfig, SourceKind, setting, sync_runs};
 
-use crate::error::ConnectorError;
-use crate::ldap::{self, LookupOutcome, LookupKey};
 use crate::connector::SourceConnector;
 use crate::context::{SourceRequestContext, WriteMode};
+use crate::error::ConnectorError;
+use crate::ldap::{self, LookupKey, LookupOutcome};
 
 /// How long an identity source is not queried after a failure, so that token requests do not wait for it.
 const BACKOFF: Duration = Duration::from_secs(10);
@@ -79,7 +79,10 @@ impl LookupCache {
     /// Records the successful lookup that a sign-in has just made.
     pub(crate) fn record_sign_in(&self, user: UserId, requested_ms: u64) {
         if let Ok(mut state) = self.slot(user).try_lock() {
-            *state = LookupState { last: Some(LastLookup { requested_at: Instant::now(), requested_ms, is_listed: true }), failed_at: None };
+            *state = LookupState {
+                last: Some(LastLookup { requested_at: Instant::now(), requested_ms, is_listed: true }),
+                failed_at: None,
+            };
         }
     }
 
@@ -98,9 +101,15 @@ struct RefreshTarget {
     now_ms: u64,
 }
 
-fn load_target(services: &Services, view: &View<'_>, user: StoredRecord<Users>) -> Result<Option<RefreshTarget>, AbortError> {
-    let connector = user.row.source_id()?.map(|id| SourceConnector::get(services, view, &user.key.0, &id)).transpose()?.flatten();
-    let (Some(connector), Some(managed)) = (connector.filter(|connector| connector.source().can_look_up_users()), user.row.managed)
+fn load_target(
+    services: &Services,
+    view: &View<'_>,
+    user: StoredRecord<Users>,
+) -> Result<Option<RefreshTarget>, AbortError> {
+    let connector =
+        user.row.source_id()?.map(|id| SourceConnector::get(services, view, &user.key.0, &id)).transpose()?.flatten();
+    let (Some(connector), Some(managed)) =
+        (connector.filter(|connector| connector.source().can_look_up_users()), user.row.managed)
     else {
         return Ok(None);
     };
@@ -111,14 +120,22 @@ fn load_target(services: &Services, view: &View<'_>, user: StoredRecord<Users>) 
 }
 
 /// Queries the source, stores any changes, and returns whether the source lists the user.
-async fn query_source(source_context: &SourceRequestContext<'_>, target: &RefreshTarget) -> Result<bool, ConnectorError> {
+async fn query_source(
+    source_context: &SourceRequestContext<'_>,
+    target: &RefreshTarget,
+) -> Result<bool, ConnectorError> {
     let (connector, source) = (&target.connector, target.connector.source());
     if connector.lookups.is_backing_off() || !source.is_on(setting::ENABLED) {
         return Err(ConnectorError::BackingOff);
     }
     let mut user = if source.kind == SourceKind::Ldap {
-        match ldap::look_up_user(connector, LookupKey::for_existing_user(source, &target.managed), None, target.now_ms).await? {
-            LookupOutcome::Found(attributes) => connector.mapping.map_user(&attributes).map_err(|error| ConnectorError::BadResponse(error.to_string()))?,
+        match ldap::look_up_user(connector, LookupKey::for_existing_user(source, &target.managed), None, target.now_ms)
+            .await?
+        {
+            LookupOutcome::Found(attributes) => connector
+                .mapping
+                .map_user(&attributes)
+                .map_err(|error| ConnectorError::BadResponse(error.to_string()))?,
             // Only a sync suspends the user, because it can tell whether all users have disappeared.
             LookupOutcome::NotFound | LookupOutcome::WrongPassword => return Ok(false),
         }
@@ -142,17 +159,24 @@ async fn mark_missing(source_context: &SourceRequestContext<'_>, target: &Refres
 }
 
 /// Returns whether the source lists the user, querying it unless the cached response is recent enough.
-async fn refresh_if_stale(source_context: &SourceRequestContext<'_>, target: &RefreshTarget, arrived_at: Instant) -> Result<bool, ConnectorError> {
+async fn refresh_if_stale(
+    source_context: &SourceRequestContext<'_>,
+    target: &RefreshTarget,
+    arrived_at: Instant,
+) -> Result<bool, ConnectorError> {
     let (connector, source) = (&target.connector, target.connector.source());
     let slot = connector.lookups.slot(target.user);
     let LookupState { last, failed_at: failed } = &mut *slot.lock().await;
     // Discard the cached result if another node or a sync has since found the opposite.
     last.take_if(|last| last.is_listed == target.managed.missing && last.requested_ms < target.managed.read_ms);
-    let is_fresh = |last: &LastLookup| arrived_at.saturating_duration_since(last.requested_at) <= source.duration(setting::MAX_AGE);
+    let is_fresh = |last: &LastLookup| {
+        arrived_at.saturating_duration_since(last.requested_at) <= source.duration(setting::MAX_AGE)
+    };
     if !last.as_ref().is_some_and(is_fresh) {
         let requested_at = Instant::now();
         let is_backing_off = failed.is_some_and(|at| requested_at < at + BACKOFF);
-        let response = if is_backing_off { Err(ConnectorError::BackingOff) } else { query_source(source_context, target).await };
+        let response =
+            if is_backing_off { Err(ConnectorError::BackingOff) } else { query_source(source_context, target).await };
         match response {
             Ok(is_listed) => {
                 connector.record_outcome("token", if is_listed { "done" } else { "refused" });
@@ -194,7 +218,11 @@ impl SourceRequestContext<'_> {
     ///
     /// # Errors
     /// When the source is unavailable and its last response is older than `keep_for`, or the store fails.
-    pub async fn confirm_user(&self, realm: &RealmId, presented: PresentedCredential<'_>) -> Result<bool, ConnectorError> {
+    pub async fn confirm_user(
+        &self,
+        realm: &RealmId,
+        presented: PresentedCredential<'_>,
+    ) -> Result<bool, ConnectorError> {
         let arrived_at = Instant::now();
         if !self.view(Freshness::Local, |view| has_queryable_source(view, realm)).await? {
             return Ok(true);
@@ -233,7 +261,11 @@ pub async fn refresh_user(
     (context, realm): (&RequestContext, &StoredRecord<Realms>),
     presented: PresentedCredential<'_>,
 ) -> Result<(), UserRefreshError> {
-    if SourceRequestContext::anonymous(services, context).confirm_user(&realm.key, presented).await? { Ok(()) } else { Err(UserRefreshError::UserNotListed) }
+    if SourceRequestContext::anonymous(services, context).confirm_user(&realm.key, presented).await? {
+        Ok(())
+    } else {
+        Err(UserRefreshError::UserNotListed)
+    }
 }
 
 /// Runs [`SourceRequestContext::confirm_user`] as a [`SessionCheck`](woad_http::SessionCheck). While the source is down for longer
@@ -247,7 +279,10 @@ pub fn confirm_session<'a>(
     session: &'a TokenHash,
 ) -> BoxFuture<'a, Result<bool, StoreError>> {
     Box::pin(async move {
-        match SourceRequestContext::anonymous(services, context).confirm_user(realm, PresentedCredential::Session(session)).await {
+        match SourceRequestContext::anonymous(services, context)
+            .confirm_user(realm, PresentedCredential::Session(session))
+            .await
+        {
             Ok(is_listed) => Ok(is_listed),
             Err(ConnectorError::Store(error)) => Err(error),
             // [`refresh_if_stale`] has logged and counted the failure.

@@ -32,7 +32,13 @@ impl std::fmt::Debug for AuthAttempt {
 
 impl AuthAttempt {
     /// Records the presented credential. Only the first credential of a request is tracked.
-    pub(crate) fn begin(&self, throttle: &Arc<Throttle>, source: SourceAddress, subject: PrincipalHash, credential: CredentialHash) {
+    pub(crate) fn begin(
+        &self,
+        throttle: &Arc<Throttle>,
+        source: SourceAddress,
+        subject: PrincipalHash,
+        credential: CredentialHash,
+    ) {
         let _ = self.0.set(AttemptState {
             throttle: Arc::clone(throttle),
             source,

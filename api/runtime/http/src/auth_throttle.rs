@@ -20,7 +20,12 @@ impl Services {
     ///
     /// # Errors
     /// [`HttpRequestError::Throttled`].
-    pub fn check_throttle(&self, context: &RequestContext, subject: &str, secret: &str) -> Result<(), HttpRequestError> {
+    pub fn check_throttle(
+        &self,
+        context: &RequestContext,
+        subject: &str,
+        secret: &str,
+    ) -> Result<(), HttpRequestError> {
         self.check_credential_throttle(context, subject.as_bytes(), |throttle| {
             throttle.hash_credential(subject.as_bytes(), secret.as_bytes())
         })
@@ -40,10 +45,9 @@ impl Services {
             Err(throttled) if throttled.unknown_principals_only => {
                 // Boxed, so that this future does not enlarge the futures of all other requests.
                 let request = context.store_request();
-                let known =
-                    Box::pin(self.store.view(&request, Freshness::Local, |view| {
-                        Ok(client::load_auth_method(view, &realm.key, id)?.is_some())
-                    }));
+                let known = Box::pin(self.store.view(&request, Freshness::Local, |view| {
+                    Ok(client::load_auth_method(view, &realm.key, id)?.is_some())
+                }));
                 if known.await.is_ok_and(|known| known.value) { Ok(()) } else { Err(self.reject_throttled(throttled)) }
             }
             admitted => admitted.map_err(|throttled| self.reject_throttled(throttled)),

@@ -10,7 +10,7 @@ use http_body_util::{BodyExt, LengthLimitError, Limited};
 use tokio::time::{Instant, timeout_at};
 
 use crate::error::HttpRequestError;
-use crate::limits::{BODY_GRACE, MIN_BODY_RATE, BODY_TIMEOUT};
+use crate::limits::{BODY_GRACE, BODY_TIMEOUT, MIN_BODY_RATE};
 use crate::load::RequestPermit;
 
 /// Reads the whole body. If `Content-Length` exceeds the limit, the request is rejected before any of the body is read,
@@ -90,6 +90,9 @@ mod tests {
                 std::task::Poll::Ready(Some(Err(std::io::ErrorKind::ConnectionReset.into())))
             }
         }
-        assert_eq!(read(&HeaderMap::new(), Body::new(BrokenBody), 5, None).await, Err(HttpRequestError::BodyIncomplete));
+        assert_eq!(
+            read(&HeaderMap::new(), Body::new(BrokenBody), 5, None).await,
+            Err(HttpRequestError::BodyIncomplete)
+        );
     }
 }

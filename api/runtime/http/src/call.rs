@@ -1,20 +1,20 @@
 //! The route requirements shared by all protocols.
 
-use raft_store_core::{StoreResponse, Freshness, StoredRecord};
+use raft_store_core::{Freshness, StoreResponse, StoredRecord};
 use woad_identity::binding::{DpopError, DpopProof, ProofOfPossession};
 use woad_identity::client::{self, GrantType};
 use woad_identity::realm::Realms;
 
+use crate::client_proof::ProofResolver;
 use crate::context::RequestContext;
-use crate::rate_limit_error::ClientRateLimit;
 use crate::credentials::Credentials;
 use crate::dpop;
-use crate::error::{OAuthErrorCode, OAuthError, HttpRequestError, ErrorFormat};
+use crate::error::{ErrorFormat, HttpRequestError, OAuthError, OAuthErrorCode};
 use crate::form::Form;
 use crate::host::{self, RealmLookupError};
 use crate::incoming::{BodyError, IncomingRequest, Rejection};
-use crate::client_proof::ProofResolver;
-use crate::route::{RouteRequirement, RequirementKind};
+use crate::rate_limit_error::ClientRateLimit;
+use crate::route::{RequirementKind, RouteRequirement};
 use crate::services::Services;
 
 /// The throttle treats all assertions of a client as this single credential.
@@ -68,8 +68,13 @@ impl ClientCall {
         ProofOfPossession::from_client_certificate(self.context.cert_chain.leaf())
     }
 
-    async fn from_form_request(services: &Services, mut incoming: IncomingRequest, wrong_media: OAuthError) -> Result<Self, Rejection> {
-        let realm = host::resolve_realm(services, &incoming.context, &incoming.parts).await.map_err(reject_unknown_realm)?;
+    async fn from_form_request(
+        services: &Services,
+        mut incoming: IncomingRequest,
+        wrong_media: OAuthError,
+    ) -> Result<Self, Rejection> {
+        let realm =
+            host::resolve_realm(services, &incoming.context, &incoming.parts).await.map_err(reject_unknown_realm)?;
         if incoming.parts.uri.query().is_some_and(|query| !query.is_empty()) {
             return Err(HttpRequestError::ForbiddenQuery.respond(ErrorFormat::OAuth).into());
         }
@@ -92,7 +97,8 @@ impl ClientCall {
         // is still admitted.
         let presented = credentials.secret.as_deref().or(credentials.is_single_use().then_some(ASSERTION));
         if let Some(secret) = presented {
-            let admitted = services.check_client_throttle(&incoming.context, &realm, &credentials.client_id, secret).await;
+            let admitted =
+                services.check_client_throttle(&incoming.context, &realm, &credentials.client_id, secret).await;
             admitted.map_err(|rejection| reject_throttled(rejection, &form))?;
         }
         check_rate_limit(services, &incoming.context, &realm, &credentials, &form)?;
@@ -102,7 +108,8 @@ impl ClientCall {
             // Check again: the first check treated it as a client without credentials.
             check_rate_limit(services, &incoming.context, &realm, &credentials, &form)?;
         }
-        let proof = dpop::has_header(&incoming.parts).then(|| Box::new(dpop::parse_proof(&incoming.parts, &realm.row, None)));
+        let proof =
+            dpop::has_header(&incoming.parts).then(|| Box::new(dpop::parse_proof(&incoming.parts, &realm.row, None)));
         Ok(Self { context: incoming.context, realm, credentials, form, proof, rate: ClientRateLimit::default() })
     }
 }
@@ -111,8 +118,9 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for ClientCall {
     const KIND: RequirementKind = RequirementKind::ClientCredentials;
 
     async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let wrong_media = OAuthError::new(OAuthErrorCode::InvalidRequest, HttpRequestError::UnsupportedMediaType.to_string())
-            .with_status(HttpRequestError::UnsupportedMediaType.status());
+        let wrong_media =
+            OAuthError::new(OAuthErrorCode::InvalidRequest, HttpRequestError::UnsupportedMediaType.to_string())
+                .with_status(HttpRequestError::UnsupportedMediaType.status());
         Self::from_form_request(state.as_ref(), incoming, wrong_media).await
     }
 }
@@ -124,7 +132,8 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for TokenCall {
     const KIND: RequirementKind = RequirementKind::ClientCredentials;
 
     async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let wrong_media = OAuthError::new(OAuthErrorCode::InvalidRequest, HttpRequestError::UnsupportedMediaType.to_string());
+        let wrong_media =
+            OAuthError::new(OAuthErrorCode::InvalidRequest, HttpRequestError::UnsupportedMediaType.to_string());
         ClientCall::from_form_request(state.as_ref(), incoming, wrong_media).await.map(Self)
     }
 }
@@ -136,9 +145,13 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for QueryCall {
     const KIND: RequirementKind = RequirementKind::ClientCredentials;
 
     async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let realm = host::resolve_realm(state.as_ref(), &incoming.context, &incoming.parts).await.map_err(reject_unknown_realm)?;
-        let query = incoming.query().map_err(|error| OAuthError::new(OAuthErrorCode::InvalidRequest, error.to_string()))?;
-        let credentials = Credentials::from_request(&incoming.parts.headers, &Form::default()).map_err(OAuthError::from)?;
+        let realm = host::resolve_realm(state.as_ref(), &incoming.context, &incoming.parts)
+            .await
+            .map_err(reject_unknown_realm)?;
+        let query =
+            incoming.query().map_err(|error| OAuthError::new(OAuthErrorCode::InvalidRequest, error.to_string()))?;
+        let credentials =
+            Credentials::from_request(&incoming.parts.headers, &Form::default()).map_err(OAuthError::from)?;
         ClientCall::from_credentials(state.as_ref(), (incoming, realm), credentials, query).await.map(Self)
     }
 }

@@ -201,7 +201,7 @@ mod tests {
         let keys = ClientKeyCache::new(Some(Arc::new(outgoing)), Metrics::register(&Registry::new()).unwrap());
         let client = || (RealmId::parse("vo").unwrap(), ClientId::parse("robot").unwrap());
         let uri = server.url("localhost");
-        server.answers(
+        server.set_response(
             "200 OK",
             "",
             r#"{"keys": [{"kty": "OKP", "crv": "Ed25519", "x": "11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}"#,
@@ -209,7 +209,7 @@ mod tests {
         let first = keys.find_matching(client(), &uri, |_| true).await.unwrap();
         let slot = keys.slot(client());
         slot.cached.lock().as_mut().unwrap().refresh_at = Instant::now();
-        server.answers("503 Service Unavailable", "", "");
+        server.set_response("503 Service Unavailable", "", "");
         for _ in 0..3 {
             assert_eq!(keys.find_matching(client(), &uri, |_| true).await.unwrap().keys, first.keys);
         }

@@ -38,12 +38,12 @@ async fn key_mismatch_triggers_a_rate_limited_refetch() {
     let (first, second) = (generate_key_set(), generate_key_set());
     let (one, other) = (KeySet::parse(&first).unwrap(), KeySet::parse(&second).unwrap());
     let (keys, uri) = (cache_for(&server), server.url("localhost"));
-    server.answers("200 OK", "cache-control: max-age=600\r\n", &first);
+    server.set_response("200 OK", "cache-control: max-age=600\r\n", &first);
     for _ in 0..3 {
         assert_eq!(*keys.find_matching(client(), &uri, |keys| *keys == one).await.unwrap().keys, one);
     }
     assert_eq!(server.connections(), 1, "they are kept");
-    server.answers("200 OK", "", &second);
+    server.set_response("200 OK", "", &second);
     assert_eq!(*keys.find_matching(client(), &uri, |keys| *keys == other).await.unwrap().keys, other);
     assert_eq!(server.connections(), 2, "the key changed under its old id");
     let wrong = (0..100).map(|_| keys.find_matching(client(), &uri, |_| false));
@@ -57,7 +57,7 @@ async fn key_mismatch_triggers_a_rate_limited_refetch() {
 async fn failed_fetch_is_not_retried_immediately() {
     let server = Server::start().await;
     let (keys, uri) = (cache_for(&server), server.url("localhost"));
-    server.answers("200 OK", "", "<html>");
+    server.set_response("200 OK", "", "<html>");
     let first = keys.find_matching(client(), &uri, |_| true).await.unwrap_err();
     assert!(matches!(first, KeyFetchError::InvalidKeySet(_)), "{first}");
     let second = keys.find_matching(client(), &uri, |_| true).await.unwrap_err();

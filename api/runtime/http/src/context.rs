@@ -6,8 +6,8 @@ use std::sync::Arc;
 use raft_store_core::StoreRequest;
 use uuid::Uuid;
 
-use crate::certificates::ClientCertChain;
 use crate::auth_attempt::AuthAttempt;
+use crate::certificates::ClientCertChain;
 
 /// The client's IP address, as reported by a trusted proxy.
 #[derive(Clone, Copy, Debug)]

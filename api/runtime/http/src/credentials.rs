@@ -8,10 +8,11 @@ use base64::engine::general_purpose::STANDARD;
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
 use woad_identity::client::{
-    ASSERTION_TYPE, Assertion, AssertionError, AuthMethod, ClientCertificate, FetchedKeys, PresentedCredentials, ClientProof,
+    ASSERTION_TYPE, Assertion, AssertionError, AuthMethod, ClientCertificate, ClientProof, FetchedKeys,
+    PresentedCredentials,
 };
 
-use crate::error::{OAuthErrorCode, OAuthError};
+use crate::error::{OAuthError, OAuthErrorCode};
 use crate::form::{Form, decode};
 use crate::limits::MAX_BASIC_BYTES;
 
@@ -148,7 +149,9 @@ impl Credentials {
     pub fn to_presented(&self) -> PresentedCredentials<'_> {
         let proof = match (self.proof.as_deref(), &self.secret) {
             (Some(KeyProof::Assertion(assertion, fetched)), _) => ClientProof::Assertion(assertion, fetched.as_ref()),
-            (Some(KeyProof::Certificate(certificate, fetched)), _) => ClientProof::Certificate(certificate, fetched.as_ref()),
+            (Some(KeyProof::Certificate(certificate, fetched)), _) => {
+                ClientProof::Certificate(certificate, fetched.as_ref())
+            }
             (None, Some(secret)) => ClientProof::Secret(secret, self.method),
             (None, None) => ClientProof::None,
         };
@@ -178,7 +181,8 @@ fn parse_basic(value: &[u8]) -> Result<[Option<Credentials>; 2], CredentialsErro
     } else {
         None
     };
-    let literal = build_basic_credentials(id.to_vec(), secret.to_vec()).filter(|reading| decoded.as_ref() != Some(reading));
+    let literal =
+        build_basic_credentials(id.to_vec(), secret.to_vec()).filter(|reading| decoded.as_ref() != Some(reading));
     let readings = [decoded, literal];
     if readings.iter().all(Option::is_none) { Err(malformed) } else { Ok(readings) }
 }
@@ -250,7 +254,7 @@ mod tests {
 
     #[test]
     fn invalid_credentials_are_rejected() {
-        use CredentialsError::{InvalidAssertion, Malformed, Missing, ClientIdMismatch, MultipleMethods};
+        use CredentialsError::{ClientIdMismatch, InvalidAssertion, Malformed, Missing, MultipleMethods};
         let good = header(b"a:b");
         let long = header(&[b'x'; MAX_BASIC_BYTES]);
         let table: [(Option<&[u8]>, &str, CredentialsError); 16] = [

@@ -1,6 +1,6 @@
 //! Exports a user's data as one document for that user: all their records and audit events.
 
-use raft_store_core::{Freshness, StoreRequest, Store, StoreError};
+use raft_store_core::{Freshness, Store, StoreError, StoreRequest};
 use serde_json::{Value, json};
 use woad_identity::data_export::{AuditExportPage, export_audit_events, export_records};
 use woad_identity::{Caller, RealmId, UserId};

@@ -13,7 +13,7 @@ use woad_admission::{SourceAddress, Throttle};
 use woad_identity::device::INTERVAL_SECONDS;
 
 use crate::context::RequestContext;
-use crate::error::{OAuthErrorCode, OAuthError};
+use crate::error::{OAuthError, OAuthErrorCode};
 use crate::limits::DEVICE_CODE_LIMITS;
 
 /// Number of devices that are tracked. If two devices share a slot, the earlier poll is forgotten.
@@ -71,10 +71,15 @@ impl DeviceFlowLimiter {
     pub fn admit(&self, context: &RequestContext, resource: &str) -> Result<(), OAuthError> {
         let Some(ip) = context.client_ip() else { return Ok(()) };
         let source = SourceAddress::from_ip(ip);
-        self.requests.admit(source, self.requests.hash_principal(b""), self.requests.hash_credential(b"", b"")).map_err(|throttled| {
-            let error = OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, format!("Too many {resource} for this address"));
-            error.with_status(StatusCode::TOO_MANY_REQUESTS).with_retry_after(throttled.retry_after.as_secs() + 1)
-        })?;
+        self.requests
+            .admit(source, self.requests.hash_principal(b""), self.requests.hash_credential(b"", b""))
+            .map_err(|throttled| {
+                let error = OAuthError::new(
+                    OAuthErrorCode::TemporarilyUnavailable,
+                    format!("Too many {resource} for this address"),
+                );
+                error.with_status(StatusCode::TOO_MANY_REQUESTS).with_retry_after(throttled.retry_after.as_secs() + 1)
+            })?;
         self.requests.record_failure(source, None);
         Ok(())
     }

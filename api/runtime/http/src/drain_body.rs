@@ -28,7 +28,8 @@ impl BodyDrain {
     pub(crate) fn watch(request: Request) -> (Request, Option<Self>) {
         let headers = request.headers();
         let content_length = headers.get(CONTENT_LENGTH).and_then(|value| value.to_str().ok());
-        let too_large = content_length.is_some_and(|text| text.parse().is_ok_and(|length: u64| length > MAX_DRAIN_BYTES));
+        let too_large =
+            content_length.is_some_and(|text| text.parse().is_ok_and(|length: u64| length > MAX_DRAIN_BYTES));
         let expects_continue = headers.contains_key(EXPECT);
         if request.body().is_end_stream() || too_large || expects_continue {
             return (request, None);

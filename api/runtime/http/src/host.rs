@@ -28,8 +28,8 @@ fn parse_host(uri: &Uri, headers: &HeaderMap) -> Result<HostName, HttpRequestErr
     }
     let authority = uri.authority().map(http::uri::Authority::as_str);
     let (first, second) = (authority.or(header), authority.and(header));
-    let name =
-        HostName::parse(first.ok_or(HttpRequestError::ConflictingHeaders)?).map_err(|_| HttpRequestError::Misdirected)?;
+    let name = HostName::parse(first.ok_or(HttpRequestError::ConflictingHeaders)?)
+        .map_err(|_| HttpRequestError::Misdirected)?;
     if second.is_some_and(|second| HostName::parse(second).as_ref() != Ok(&name)) {
         return Err(HttpRequestError::ConflictingHeaders);
     }
@@ -54,7 +54,11 @@ pub enum RealmLookupError {
 ///
 /// # Errors
 /// See [`RealmLookupError`].
-pub async fn resolve_realm(services: &Services, context: &RequestContext, parts: &Parts) -> Result<StoredRecord<Realms>, RealmLookupError> {
+pub async fn resolve_realm(
+    services: &Services,
+    context: &RequestContext,
+    parts: &Parts,
+) -> Result<StoredRecord<Realms>, RealmLookupError> {
     let host = from_parts(parts)?;
     if let Some(realm) = services.realms_by_host.get(&host, services.store.applied()) {
         return Ok(realm);

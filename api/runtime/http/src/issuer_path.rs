@@ -17,7 +17,11 @@ use crate::services::Services;
 pub(crate) struct ResolvedRoute(pub(crate) &'static str);
 
 /// Returns the route that a request maps to, and the rewritten URI.
-pub(crate) async fn resolve(services: &Services, context: &RequestContext, parts: &Parts) -> Option<(ResolvedRoute, Uri)> {
+pub(crate) async fn resolve(
+    services: &Services,
+    context: &RequestContext,
+    parts: &Parts,
+) -> Option<(ResolvedRoute, Uri)> {
     let realm = host::find_local_realm(services, context, &parts.uri, &parts.headers).await?;
     let path = resolve_issuer_relative(&realm.row.issuer, parts.uri.path())?;
     let query = parts.uri.query().map(|query| format!("?{query}")).unwrap_or_default();

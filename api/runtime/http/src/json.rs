@@ -41,8 +41,8 @@ pub fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, JsonError> {
         return Err(JsonError::Syntax { line: 1, column: 1, message: "a byte order mark is not allowed in JSON" });
     }
     let mut deserializer = serde_json::Deserializer::from_slice(body);
-    let JsonObject(parsed) =
-        serde_path_to_error::deserialize(&mut deserializer).map_err(|error| convert_error(error.inner(), error.path()))?;
+    let JsonObject(parsed) = serde_path_to_error::deserialize(&mut deserializer)
+        .map_err(|error| convert_error(error.inner(), error.path()))?;
     deserializer.end().map_err(|error| syntax_error(&error, "malformed JSON"))?;
     Ok(parsed)
 }
@@ -53,7 +53,9 @@ fn syntax_error(error: &serde_json::Error, message: &'static str) -> JsonError {
 
 fn convert_error(error: &serde_json::Error, path: &Path) -> JsonError {
     match error.classify() {
-        serde_json::error::Category::Data => JsonError::InvalidMember(describe_member_error(&error.to_string(), &format_path(path))),
+        serde_json::error::Category::Data => {
+            JsonError::InvalidMember(describe_member_error(&error.to_string(), &format_path(path)))
+        }
         serde_json::error::Category::Eof => syntax_error(error, "unexpected end"),
         serde_json::error::Category::Syntax | serde_json::error::Category::Io => syntax_error(error, "malformed JSON"),
     }
@@ -70,7 +72,8 @@ fn format_path(path: &Path) -> String {
 /// Describes the problem with a member. Takes only field names and the expected type from serde's message, since that
 /// also quotes the submitted value.
 fn describe_member_error(serde_message: &str, member_path: &str) -> String {
-    let serde_message = serde_message.rsplit_once(" at line ").map_or(serde_message, |(serde_message, _)| serde_message);
+    let serde_message =
+        serde_message.rsplit_once(" at line ").map_or(serde_message, |(serde_message, _)| serde_message);
     let expected = serde_message.rsplit_once(", expected ").map(|(_, expected)| expected);
     let field_after = |start| {
         let name = serde_message.strip_prefix(start)?.strip_suffix('`')?;

@@ -3,53 +3,53 @@
 //! A protocol declares [`Routes`], each with a [`RouteRequirement`] that turns a request into its handler's input.
 //! [`middleware::wrap`] adds limits, headers, logging and metrics around them, and [`server::serve`] serves the connections.
 
-pub mod rejection_responder;
-mod optional_auth;
+mod auth_attempt;
+mod auth_throttle;
 pub mod bearer;
 pub mod body;
-pub mod user_agent;
 pub mod call;
 pub mod certificates;
 pub mod client_keys;
+mod client_proof;
 mod cluster_health;
 pub mod context;
 pub mod cookie;
-mod rate_limit_error;
 pub mod credentials;
+pub mod data_export;
 pub mod device_flow;
 mod dpop;
-pub mod middleware;
+mod drain_body;
 pub mod error;
 pub mod form;
 pub mod forwarded;
-mod view_cache;
-mod auth_throttle;
 pub mod host;
 pub mod idempotency;
 pub mod incoming;
 mod issuer_path;
 pub mod json;
-mod drain_body;
 pub mod limits;
 pub mod listings;
 pub mod load;
 pub mod media_type;
 pub mod metrics;
+pub mod middleware;
 pub mod multipart;
 pub mod operation;
-pub mod data_export;
+mod optional_auth;
+mod pacing;
 pub mod page;
 pub mod password_pool;
-mod auth_attempt;
-mod client_proof;
 pub mod qr_code;
 pub mod rate_limit;
+mod rate_limit_error;
+pub mod rejection_responder;
 mod route;
 pub mod server;
 pub mod services;
 pub mod session_cookie;
-mod pacing;
 mod table_scan;
+pub mod user_agent;
+mod view_cache;
 
 #[cfg(test)]
 mod client_keys_test;
@@ -59,29 +59,35 @@ mod test_server;
 #[cfg(test)]
 mod testing;
 
-pub use rejection_responder::RejectionResponder;
-pub use optional_auth::{OptionalAuthCall, find_session_caller};
-pub use bearer::{TokenLocation, VerifiedBearer, BearerCall, BearerError, ScimCall, UserinfoCall};
+pub use bearer::{BearerCall, BearerError, ScimCall, TokenLocation, UserinfoCall, VerifiedBearer};
 pub use call::{ClientCall, PublicCall, QueryCall, TokenCall};
-pub use certificates::{ClientCertError, ClientCertificates, ClientCertChain, ClientCertValidator, CertificateAuthError};
+pub use certificates::{
+    CertificateAuthError, ClientCertChain, ClientCertError, ClientCertValidator, ClientCertificates,
+};
 pub use client_keys::ClientKeyCache;
 pub use cluster_health::{ClusterHealthProvider, ClusterHealthSummary};
 pub use context::{Peer, RequestContext};
-pub use rate_limit_error::RateLimitError;
 pub use credentials::Credentials;
 pub use device_flow::DeviceFlowLimiter;
-pub use error::{OAuthErrorCode, IamError, OAuthError, Problem, HttpRequestError, ScimError, ScimType, ErrorFormat, UnavailableError};
+pub use error::{
+    ErrorFormat, HttpRequestError, IamError, OAuthError, OAuthErrorCode, Problem, ScimError, ScimType, UnavailableError,
+};
 pub use form::Form;
 pub use forwarded::{ForwardedHeader, TrustedProxies};
 pub use incoming::{BodyError, IncomingRequest, Rejection};
 pub use listings::{ListingCache, run_blocking};
-pub use load::{LoadShedder, LoadLimits, LoadMetrics};
+pub use load::{LoadLimits, LoadMetrics, LoadShedder};
 pub use metrics::{DeviceCodeStep, HashOutcome, Metrics, RegistrationOutcome, SignInOutcome, TokenOutcome};
-pub use page::{ErrorPage, CsrfCheckedCall, PageCall, PageErrorKind, PageRenderer, RawParametersCall, render_error_page};
-pub use password_pool::{PasswordPool, PasswordPoolError, SignInPermit};
-pub use route::{RouteRequirement, RequirementKind, Route, Routes};
-pub use services::{RandomSource, Services, SessionCheck, SystemRandom};
+pub use optional_auth::{OptionalAuthCall, find_session_caller};
 pub use pacing::{WorkPacer, run_in_steps};
+pub use page::{
+    CsrfCheckedCall, ErrorPage, PageCall, PageErrorKind, PageRenderer, RawParametersCall, render_error_page,
+};
+pub use password_pool::{PasswordPool, PasswordPoolError, SignInPermit};
+pub use rate_limit_error::RateLimitError;
+pub use rejection_responder::RejectionResponder;
+pub use route::{RequirementKind, Route, RouteRequirement, Routes};
+pub use services::{RandomSource, Services, SessionCheck, SystemRandom};
 pub use table_scan::scan_table;
 pub use woad_admission::IpNetwork;
 

@@ -116,11 +116,7 @@ pub const MAX_DESCRIPTION: usize = 256;
 /// The limits above as rows of the configuration reference: name, value and rationale.
 pub const TABLE: &[(&str, &str, &str)] = &[
     ("Form body", "64 KiB", "a token and a few hundred scopes"),
-    (
-        "Form body with an image or long text",
-        "256 KiB",
-        "a logo, or an AUP in which every character is encoded",
-    ),
+    ("Form body with an image or long text", "256 KiB", "a logo, or an AUP in which every character is encoded"),
     (
         "JSON body (admin API)",
         "1 MiB",
@@ -150,12 +146,20 @@ pub const TABLE: &[(&str, &str, &str)] = &[
     ("Kernel send buffer per connection", "128 KiB", "holds the data that a peer has not read"),
     ("Send buffer per HTTP/2 stream", "64 KiB", "holds the data that a peer has not read, for each stream"),
     ("Idle time on a connection", "90 s", "longer than any request takes"),
-    ("Concurrent requests admitted under any memory pressure", "32", "memory that is never released must not block the node"),
+    (
+        "Concurrent requests admitted under any memory pressure",
+        "32",
+        "memory that is never released must not block the node",
+    ),
     ("Unread bytes per HTTP/2 connection and stream", "256 KiB and 64 KiB", "they are buffered until they are read"),
     ("Concurrent HTTP/2 streams", "128", "bounds a connection's memory"),
     ("HTTP/2 resets before acceptance", "20", "more indicate a rapid reset attack"),
     ("HTTP/2 control frames", "1000, plus 20 per second and 4 per request", "stops floods of PING or SETTINGS"),
     ("Cost of an HTTP/2 reset, in control frames", "8", "more than its request earned"),
     ("HTTP/2 resets caused by the peer's errors", "64", "more indicate an attack"),
-    ("Device codes per IP address, without credentials", "1000, plus 300 per minute", "each creates a record on every node"),
+    (
+        "Device codes per IP address, without credentials",
+        "1000, plus 300 per minute",
+        "each creates a record on every node",
+    ),
 ];

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use raft_store_core::limits::DEFAULT_DEADLINE;
-use raft_store_core::{AbortError, StoreResponse, Freshness, Read, StoreRequest, Store, StoreError, View};
+use raft_store_core::{AbortError, Freshness, Read, Store, StoreError, StoreRequest, StoreResponse, View};
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep};
@@ -105,9 +105,11 @@ impl ListingCache {
     ) -> Result<Option<StoreResponse<A>>, StoreError> {
         let deadline = Instant::now() + DEFAULT_DEADLINE;
         loop {
-            let read =
-                |read_access: ReadAccess<'_, View<'_>>, lists: Option<&RealmLists>| lists.map(|lists| f(read_access, lists)).transpose();
-            let StoreResponse { value: result, revision, age } = self.view_at(store, request, access, freshness, read).await?;
+            let read = |read_access: ReadAccess<'_, View<'_>>, lists: Option<&RealmLists>| {
+                lists.map(|lists| f(read_access, lists)).transpose()
+            };
+            let StoreResponse { value: result, revision, age } =
+                self.view_at(store, request, access, freshness, read).await?;
             if result.is_some() || Instant::now() > deadline {
                 return Ok(result.map(|result| StoreResponse { value: result, revision, age }));
             }

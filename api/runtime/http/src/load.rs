@@ -66,11 +66,13 @@ impl LoadMetrics {
     /// # Errors
     /// Cannot fail: the metric names are constants.
     pub fn new() -> prometheus::Result<Self> {
-        let requests = IntGauge::new("woad_requests_under_way", "Requests in flight, whose response has not been fully sent.")?;
+        let requests =
+            IntGauge::new("woad_requests_under_way", "Requests in flight, whose response has not been fully sent.")?;
         let bytes = IntGauge::new("woad_bytes_under_way", "Bytes of the bodies and responses of requests in flight.")?;
         let help = "Current limit on requests in flight; lower than configured under memory pressure.";
         let allowed = IntGauge::new("woad_requests_allowed", help)?;
-        let help = "Requests rejected with 503, by the limit exceeded: `requests` or `bytes` in flight, or `memory` in use.";
+        let help =
+            "Requests rejected with 503, by the limit exceeded: `requests` or `bytes` in flight, or `memory` in use.";
         let shed = IntCounterVec::new(Opts::new("woad_requests_shed_total", help), &["reason"])?;
         for reason in ShedReason::ALL {
             shed.with_label_values(&[reason.name()]);
@@ -117,7 +119,8 @@ impl LoadShedder {
     }
 
     fn allowed_requests(&self) -> usize {
-        let allowed = self.limits.requests.saturating_mul(self.capacity_permille.load(Ordering::Relaxed)) / FULL_PERMILLE;
+        let allowed =
+            self.limits.requests.saturating_mul(self.capacity_permille.load(Ordering::Relaxed)) / FULL_PERMILLE;
         allowed.max(MIN_CONCURRENT_REQUESTS)
     }
 
@@ -136,7 +139,8 @@ impl LoadShedder {
         // The request is now counted, and is released when the permit is dropped.
         let permit = RequestPermit { load: Arc::clone(self), bytes: AtomicUsize::new(0) };
         if in_flight >= self.allowed_requests() {
-            let is_memory_low = self.capacity_permille.load(Ordering::Relaxed) < FULL_PERMILLE && in_flight < self.limits.requests;
+            let is_memory_low =
+                self.capacity_permille.load(Ordering::Relaxed) < FULL_PERMILLE && in_flight < self.limits.requests;
             return Err(self.shed(if is_memory_low { ShedReason::Memory } else { ShedReason::Requests }));
         }
         if self.bytes.load(Ordering::Relaxed) >= self.limits.bytes {

@@ -49,14 +49,16 @@ impl MediaType {
             return Err(HttpRequestError::ConflictingHeaders);
         }
         let mut parts = value.split(';').map(str::trim);
-        let is_expected = parts.next().is_some_and(|actual| self.names().iter().any(|name| actual.eq_ignore_ascii_case(name)));
+        let is_expected =
+            parts.next().is_some_and(|actual| self.names().iter().any(|name| actual.eq_ignore_ascii_case(name)));
         if is_expected && parts.all(is_ascii_compatible) { Ok(()) } else { Err(HttpRequestError::UnsupportedMediaType) }
     }
 }
 
 /// Name prefixes of charsets that are not ASCII-compatible: their characters have two or four bytes, or different byte
 /// values, or `+` starts an escape sequence.
-const NON_ASCII_CHARSETS: [&str; 7] = ["utf-16", "utf-32", "ucs-", "iso-10646-ucs-", "utf-7", "unicode-1-1-utf-7", "ebcdic"];
+const NON_ASCII_CHARSETS: [&str; 7] =
+    ["utf-16", "utf-32", "ucs-", "iso-10646-ucs-", "utf-7", "unicode-1-1-utf-7", "ebcdic"];
 
 /// Returns whether a media type parameter is compatible with ASCII. A form is percent-encoded ASCII whatever charset it
 /// declares (Apache `HttpClient` declares ISO-8859-1), and for JSON the parameter has no meaning (RFC 8259 §11). Other

@@ -167,7 +167,8 @@ impl Metrics {
     pub fn register(registry: &Registry) -> Result<Self, prometheus::Error> {
         let requests = Opts::new("woad_http_requests_total", "HTTP requests, by route, method and status code");
         let requests = IntCounterVec::new(requests, &["route", "method", "code"])?;
-        let seconds = HistogramOpts::new("woad_http_request_seconds", "Time until the response head is ready, by route");
+        let seconds =
+            HistogramOpts::new("woad_http_request_seconds", "Time until the response head is ready, by route");
         let seconds = HistogramVec::new(seconds.buckets(BUCKETS.to_vec()), &["route"])?;
         let tokens = Opts::new("woad_tokens_total", "Token requests, by grant and outcome");
         let tokens = IntCounterVec::new(tokens, &["grant", "outcome"])?;
@@ -201,7 +202,8 @@ impl Metrics {
         registry.register(Box::new(device_codes.clone()))?;
         let help = "Client registration attempts, by outcome";
         let registrations = IntCounterVec::new(Opts::new("woad_client_registrations_total", help), &["outcome"])?;
-        let help = "Requests to and from identity sources, by outcome: done, refused or failed; the log explains failures";
+        let help =
+            "Requests to and from identity sources, by outcome: done, refused or failed; the log explains failures";
         let identity_sources = Opts::new("woad_identity_manager_requests_total", help);
         let identity_sources = IntCounterVec::new(identity_sources, &["realm", "manager", "what", "outcome"])?;
         registry.register(Box::new(identity_sources.clone()))?;

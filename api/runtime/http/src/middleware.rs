@@ -17,15 +17,15 @@ use http::{HeaderMap, HeaderName, HeaderValue, Uri};
 use hyper::body::Body as _;
 use tracing::Instrument;
 
-use crate::rejection_responder::RejectionResponder;
 use crate::certificates::ClientCertChain;
 use crate::context::{ForwardedClientIp, Peer, RequestContext};
-use crate::error::{HttpRequestError, ErrorFormat};
-use crate::issuer_path::{self, ResolvedRoute};
 use crate::drain_body::BodyDrain;
+use crate::error::{ErrorFormat, HttpRequestError};
+use crate::issuer_path::{self, ResolvedRoute};
 use crate::limits::{MAX_HEADER_BYTES, MAX_HEADERS, MAX_URI_BYTES};
-use crate::load::{RequestPermit, LoadShedder};
+use crate::load::{LoadShedder, RequestPermit};
 use crate::metrics::Metrics;
+use crate::rejection_responder::RejectionResponder;
 use crate::services::Services;
 
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
@@ -49,7 +49,12 @@ pub fn wrap(router: Router, responder: impl Into<RejectionResponder>, metrics: M
 }
 
 /// Like [`wrap`]. With `realms`, endpoints under an issuer's path are served as well.
-pub fn wrap_with_realms(router: Router, responder: impl Into<RejectionResponder>, metrics: Metrics, realms: Option<Services>) -> Router {
+pub fn wrap_with_realms(
+    router: Router,
+    responder: impl Into<RejectionResponder>,
+    metrics: Metrics,
+    realms: Option<Services>,
+) -> Router {
     let issuer_routes = realms.map(|services| (services, router.clone()));
     let responder: Arc<RejectionResponder> = Arc::new(responder.into());
     let fallback_responder = Arc::clone(&responder);
@@ -66,15 +71,23 @@ pub fn wrap_with_realms(router: Router, responder: impl Into<RejectionResponder>
             drop(body);
             fallback_responder.reject(HttpRequestError::NotFound, &context, &parts.uri, &parts.headers).await
         })
-        .layer(from_fn(move |request: Request, next: Next| handle_request(Arc::clone(&responder), metrics.clone(), request, next)))
+        .layer(from_fn(move |request: Request, next: Next| {
+            handle_request(Arc::clone(&responder), metrics.clone(), request, next)
+        }))
 }
 
-async fn handle_request(responder: Arc<RejectionResponder>, metrics: Metrics, request: Request, next: Next) -> Response {
+async fn handle_request(
+    responder: Arc<RejectionResponder>,
+    metrics: Metrics,
+    request: Request,
+    next: Next,
+) -> Response {
     let start = Instant::now();
     let (mut request, leftover) = BodyDrain::watch(request);
     let peer = request.extensions().get::<Peer>().copied().unwrap_or(Peer::Unknown);
     let mut context = RequestContext::new(peer);
-    context.forwarded_ip = request.extensions_mut().remove::<ForwardedClientIp>().map(|ForwardedClientIp(client)| client);
+    context.forwarded_ip =
+        request.extensions_mut().remove::<ForwardedClientIp>().map(|ForwardedClientIp(client)| client);
     context.cert_chain = request.extensions_mut().remove::<ClientCertChain>().unwrap_or_default();
     let span = tracing::info_span!("request", id = %context.id);
     let method = request.method().clone();
@@ -173,7 +186,8 @@ fn validate_request(uri: &Uri, headers: &HeaderMap, format: ErrorFormat) -> Resu
     if framed_twice || SINGLETON_HEADERS.iter().any(repeated) {
         return Err(HttpRequestError::ConflictingHeaders);
     }
-    let doubled = DOUBLE_SLASH_PATHS.contains(&path) || DOUBLE_SLASH_PREFIXES.iter().any(|prefix| path.starts_with(prefix));
+    let doubled =
+        DOUBLE_SLASH_PATHS.contains(&path) || DOUBLE_SLASH_PREFIXES.iter().any(|prefix| path.starts_with(prefix));
     if !is_canonical(if doubled { strip_double_slash(path) } else { path }, format) {
         return Err(HttpRequestError::InvalidPath);
     }

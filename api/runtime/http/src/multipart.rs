@@ -32,8 +32,12 @@ pub async fn parse_pairs(headers: &HeaderMap, body: Bytes) -> Result<Vec<(String
 }
 
 /// Parses a multipart form into its text fields and its files, each file with its field name.
-pub(crate) async fn parse_with_files(headers: &HeaderMap, body: Bytes) -> Result<(Form, Vec<(String, Bytes)>), FormError> {
-    let (files, texts): (Vec<FormPart>, Vec<FormPart>) = parse_parts(headers, body).await?.into_iter().partition(|part| part.is_file);
+pub(crate) async fn parse_with_files(
+    headers: &HeaderMap,
+    body: Bytes,
+) -> Result<(Form, Vec<(String, Bytes)>), FormError> {
+    let (files, texts): (Vec<FormPart>, Vec<FormPart>) =
+        parse_parts(headers, body).await?.into_iter().partition(|part| part.is_file);
     let texts = texts.into_iter().map(FormPart::into_text).collect::<Result<_, _>>()?;
     Ok((Form::from_pairs(texts)?, files.into_iter().map(|file| (file.name, file.value)).collect()))
 }

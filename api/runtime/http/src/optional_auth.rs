@@ -7,14 +7,14 @@ use woad_identity::client::registration;
 use woad_identity::realm::Realms;
 use woad_identity::{Caller, session};
 
-use crate::bearer::{TokenLocation, BearerCall, token_from_header};
+use crate::bearer::{BearerCall, TokenLocation, token_from_header};
 use crate::call::reject_unknown_realm;
 use crate::context::RequestContext;
-use crate::error::{OAuthError, ErrorFormat};
+use crate::error::{ErrorFormat, OAuthError};
 use crate::host;
 use crate::incoming::{IncomingRequest, Rejection};
-use crate::page::{may_be_same_origin, is_same_origin};
-use crate::route::{RouteRequirement, RequirementKind};
+use crate::page::{is_same_origin, may_be_same_origin};
+use crate::route::{RequirementKind, RouteRequirement};
 use crate::services::Services;
 use crate::session_cookie;
 
@@ -36,8 +36,9 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for OptionalAuthCall {
 
     async fn admit(state: &S, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
         let services = state.as_ref();
-        let secret =
-            token_from_header(&incoming.parts.headers).map_err(|error| error.respond(ErrorFormat::OAuth))?.map(str::to_owned);
+        let secret = token_from_header(&incoming.parts.headers)
+            .map_err(|error| error.respond(ErrorFormat::OAuth))?
+            .map(str::to_owned);
         // All access tokens are JWTs.
         if let Some(token) = secret.as_ref().filter(|token| token.contains('.'))
             && !is_registration_token(services, &mut incoming, token).await?
@@ -46,7 +47,8 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for OptionalAuthCall {
             let caller = call.caller();
             return Ok(Self { incoming: call.incoming, realm: call.realm, caller, secret: None });
         }
-        let realm = host::resolve_realm(services, &incoming.context, &incoming.parts).await.map_err(reject_unknown_realm)?;
+        let realm =
+            host::resolve_realm(services, &incoming.context, &incoming.parts).await.map_err(reject_unknown_realm)?;
         if let Some(secret) = &secret {
             let admitted = services.check_throttle(&incoming.context, "", secret);
             admitted.map_err(|rejection| Rejection::from(rejection.respond(ErrorFormat::OAuth)))?;
@@ -62,13 +64,19 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for OptionalAuthCall {
 }
 
 /// Returns whether a JWT is the imported registration access token of the client in the path.
-async fn is_registration_token(services: &Services, incoming: &mut IncomingRequest, token: &str) -> Result<bool, Rejection> {
+async fn is_registration_token(
+    services: &Services,
+    incoming: &mut IncomingRequest,
+    token: &str,
+) -> Result<bool, Rejection> {
     let client_id = incoming.path_parameters().await.ok().and_then(|all| ClientId::parse(all.first()?).ok());
     let Some(id) = client_id else { return Ok(false) };
-    let realm = host::resolve_realm(services, &incoming.context, &incoming.parts).await.map_err(reject_unknown_realm)?;
+    let realm =
+        host::resolve_realm(services, &incoming.context, &incoming.parts).await.map_err(reject_unknown_realm)?;
     let request = incoming.context.store_request();
-    let matched =
-        services.store.view(&request, Freshness::Local, |view| registration::is_registration_token(view, &realm.key, &id, token));
+    let matched = services
+        .store
+        .view(&request, Freshness::Local, |view| registration::is_registration_token(view, &realm.key, &id, token));
     Ok(matched.await.map_err(OAuthError::from)?.value)
 }
 

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreRequest, Store, StoreError, View};
+use raft_store_core::{Freshness, Store, StoreError, StoreRequest, View};
 use tokio::time::{Instant, sleep};
 use woad_identity::step::{self, HandlerError};
 

@@ -126,7 +126,11 @@ impl PasswordPool {
     ///
     /// # Errors
     /// See [`PasswordPoolError`].
-    pub async fn verify(&self, hash: PasswordHash, password: Zeroizing<String>) -> Result<PasswordVerification, PasswordPoolError> {
+    pub async fn verify(
+        &self,
+        hash: PasswordHash,
+        password: Zeroizing<String>,
+    ) -> Result<PasswordVerification, PasswordPoolError> {
         self.run(move |memory| password::verify_in(memory, &hash, &password)).await
     }
 
@@ -137,7 +141,9 @@ impl PasswordPool {
     ) -> Result<T, PasswordPoolError> {
         let slot = match Arc::clone(&self.slots).try_acquire_owned() {
             Ok(slot) => slot,
-            Err(TryAcquireError::NoPermits) => return self.record_failure(HashOutcome::Rejected, PasswordPoolError::Full),
+            Err(TryAcquireError::NoPermits) => {
+                return self.record_failure(HashOutcome::Rejected, PasswordPoolError::Full);
+            }
             Err(TryAcquireError::Closed) => return self.record_failure(HashOutcome::Failed, PasswordPoolError::Failed),
         };
         let waiting = self.metrics.enter_hash_queue();
@@ -301,7 +307,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn sign_ins_are_queued_with_a_timeout() {
         let pool = pool(1, 2, &Registry::new());
-        let (first, _second) = (pool.acquire_sign_in_permit().await.unwrap(), pool.acquire_sign_in_permit().await.unwrap());
+        let (first, _second) =
+            (pool.acquire_sign_in_permit().await.unwrap(), pool.acquire_sign_in_permit().await.unwrap());
         let (third, fourth) = tokio::join!(biased; pool.acquire_sign_in_permit(), pool.acquire_sign_in_permit());
         assert_eq!((third.err(), fourth.err()), (Some(PasswordPoolError::Full), Some(PasswordPoolError::Full)));
         let (third, ()) = tokio::join!(biased; pool.acquire_sign_in_permit(), async { drop(first) });

@@ -7,11 +7,11 @@ use woad_identity::client::Client;
 use woad_identity::realm::Realm;
 use woad_identity::{RealmId, UserId};
 
+use crate::auth_throttle::to_retry_seconds;
 use crate::call::ClientCall;
 use crate::context::RequestContext;
-use crate::rate_limit_error::{RateLimitKind, RateLimitError};
 use crate::credentials::Credentials;
-use crate::auth_throttle::to_retry_seconds;
+use crate::rate_limit_error::{RateLimitError, RateLimitKind};
 use crate::services::Services;
 
 /// Derives the counter key, which is the same on every node.
@@ -63,7 +63,12 @@ impl Services {
         self.check_rate(RateLimitKind::User, realm, || id.to_string())
     }
 
-    fn check_rate(&self, kind: RateLimitKind, realm: &RealmId, id: impl FnOnce() -> String) -> Result<(), RateLimitError> {
+    fn check_rate(
+        &self,
+        kind: RateLimitKind,
+        realm: &RealmId,
+        id: impl FnOnce() -> String,
+    ) -> Result<(), RateLimitError> {
         if self.rates.is_empty() {
             return Ok(());
         }
@@ -81,12 +86,22 @@ impl Services {
     /// Counts a call, if its client has authenticated.
     pub fn count_call(&self, call: &ClientCall) {
         if let Some(limit) = call.rate.0.get() {
-            self.count_towards_rate(RateLimitKind::Client, &call.realm.key, || caller_key(&call.context, &call.credentials), *limit);
+            self.count_towards_rate(
+                RateLimitKind::Client,
+                &call.realm.key,
+                || caller_key(&call.context, &call.credentials),
+                *limit,
+            );
         }
     }
 
     /// Counts a token issued for a user.
     pub fn count_token(&self, call: &ClientCall, id: UserId) {
-        self.count_towards_rate(RateLimitKind::User, &call.realm.key, || id.to_string(), call.realm.row.person_tokens_per_minute);
+        self.count_towards_rate(
+            RateLimitKind::User,
+            &call.realm.key,
+            || id.to_string(),
+            call.realm.row.person_tokens_per_minute,
+        );
     }
 }

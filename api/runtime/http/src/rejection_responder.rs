@@ -5,7 +5,7 @@ use http::header::ACCEPT;
 use http::{HeaderMap, Uri};
 
 use crate::context::RequestContext;
-use crate::error::{HttpRequestError, ErrorFormat};
+use crate::error::{ErrorFormat, HttpRequestError};
 use crate::host::find_local_realm;
 use crate::page::{ErrorPage, PageErrorKind, render_error_page};
 use crate::services::Services;

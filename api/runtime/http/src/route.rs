@@ -16,7 +16,7 @@ use http::header::{ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE};
 use http::{HeaderValue, Method, StatusCode};
 use raft_store_core::store::BoxFuture;
 
-use crate::error::{HttpRequestError, ErrorFormat};
+use crate::error::{ErrorFormat, HttpRequestError};
 use crate::incoming::{IncomingRequest, Rejection};
 use crate::limits::CORS_MAX_AGE_SECONDS;
 

@@ -7,17 +7,17 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
-use raft_store_core::{StoreResponse, Freshness, StoreRequest, Store, StoreError, StoredRecord, Tx, TxDecision, View};
+use raft_store_core::{Freshness, Store, StoreError, StoreRequest, StoreResponse, StoredRecord, Tx, TxDecision, View};
 use woad_admission::{RateLimiter, Throttle};
 use woad_identity::RealmId;
-use woad_identity::stats::{ClientTokenCounter, UsageCounter};
+use woad_identity::activity::ActivityTracker;
 use woad_identity::keys::KeyCache;
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::{HostName, Realms};
 use woad_identity::rejection::RejectionCounter;
-use woad_identity::signin::{self, SignInAttempt, PasswordProof};
+use woad_identity::signin::{self, PasswordProof, SignInAttempt};
+use woad_identity::stats::{ClientTokenCounter, UsageCounter};
 use woad_identity::step::{self, HandlerError};
-use woad_identity::activity::ActivityTracker;
 use woad_outgoing::OutgoingClient;
 use zeroize::Zeroizing;
 
@@ -27,12 +27,12 @@ use crate::cluster_health::ClusterHealthProvider;
 use crate::context::RequestContext;
 use crate::device_flow::DeviceFlowLimiter;
 use crate::error::UnavailableError;
-use crate::view_cache::ViewCache;
 use crate::limits::AUTH_FAILURE_LIMITS;
 use crate::listings::ListingCache;
 use crate::metrics::Metrics;
 use crate::page::{PageRenderer, PlainTextRenderer};
 use crate::password_pool::{PasswordPool, PasswordPoolError};
+use crate::view_cache::ViewCache;
 
 /// A source of cryptographically random bytes. Tests can supply their own.
 pub trait RandomSource: Send + Sync {

@@ -51,7 +51,10 @@ mod tests {
         let token = OpaqueToken::from_random(&[7; 32]);
         let realm = |include: &str| Realm { scim_include: include.into(), ..Realm::default() };
         let default_cookies: Vec<_> = set(&token, &realm("managed-groups")).collect();
-        assert_eq!((default_cookies.len(), read_token_hash(&to_request_headers(&default_cookies))), (1, Some(token.hash())));
+        assert_eq!(
+            (default_cookies.len(), read_token_hash(&to_request_headers(&default_cookies))),
+            (1, Some(token.hash()))
+        );
         let both: Vec<_> = set(&token, &realm("authorities")).collect();
         assert!(both[1].to_str().unwrap().starts_with("SESSION="));
         assert_eq!((both.len(), read_token_hash(&to_request_headers(&both))), (2, Some(token.hash())));

@@ -1,7 +1,7 @@
 //! Scans all records of a table page by page, each page in its own view, so that a long list does not delay other
 //! requests.
 
-use raft_store_core::{AbortError, Freshness, Read, StoreRequest, Store, StoreError, StoredRecord, Table, View};
+use raft_store_core::{AbortError, Freshness, Read, Store, StoreError, StoreRequest, StoredRecord, Table, View};
 use woad_identity::access::{Permission, ReadAccess, authorize_read};
 use woad_identity::{Caller, RealmId};
 

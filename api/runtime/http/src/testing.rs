@@ -6,11 +6,11 @@ use axum::Router;
 use prometheus::Registry;
 use woad_identity::opaque::TokenHash;
 use woad_test_realm::TestRealm;
-pub(crate) use woad_test_realm::{ANNA, TestResponse, FORM_CONTENT_TYPE, HOST_NAME, call, vo};
+pub(crate) use woad_test_realm::{ANNA, FORM_CONTENT_TYPE, HOST_NAME, TestResponse, call, vo};
 
-use crate::middleware;
 use crate::error::ErrorFormat;
 use crate::metrics::Metrics;
+use crate::middleware;
 use crate::route::Routes;
 use crate::services::Services;
 

@@ -4,27 +4,27 @@
 //! domain. Code shared by all pages is in `woad-ui`. Everything works without JavaScript.
 
 mod access;
-mod clients;
-mod client_form;
-mod groups;
 mod audit;
+mod client_form;
+mod clients;
+mod dashboard;
+mod groups;
 mod home;
 mod identity_sources;
-mod dashboard;
 mod own_clients;
 mod panel;
-mod users;
 mod referrers;
 mod reports;
 mod requests;
 mod search;
 mod settings;
 mod token_preview;
+mod users;
 
 #[cfg(test)]
 mod testing;
 
-use woad_http::{Routes, Services, ErrorFormat};
+use woad_http::{ErrorFormat, Routes, Services};
 
 /// Returns all routes, each with its access requirement.
 #[must_use]

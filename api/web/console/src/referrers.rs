@@ -1,10 +1,10 @@
 //! Shows an administrator what refers to an object before it is deleted.
 
 use woad_identity::access::Permission;
-use woad_identity::references::{GroupNameError, OnDelete, Reference, ReferrerKind, ReferenceTarget};
+use woad_identity::references::{GroupNameError, OnDelete, Reference, ReferenceTarget, ReferrerKind};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 /// The maximum number of referrers listed on a page.
 const MAX_LISTED: usize = 20;
@@ -40,15 +40,21 @@ pub(crate) struct DeletionNotice {
 
 impl DeletionNotice {
     /// Reads the referrers on behalf of a caller with this permission.
-    pub(crate) async fn read(visitor: &AuthenticatedRequest, permission: Permission, targets: &[ReferenceTarget]) -> Result<Self, PageError> {
+    pub(crate) async fn read(
+        visitor: &AuthenticatedRequest,
+        permission: Permission,
+        targets: &[ReferenceTarget],
+    ) -> Result<Self, PageError> {
         let all = visitor.read(|view| {
             let reader = visitor.authorize_read(view, permission)?;
             targets.iter().map(|target| reader.referrers(target)).collect::<Result<Vec<_>, _>>()
         });
-        let (blocking, removed) = all.await?.into_iter().flatten().partition(|item| item.on_delete() == OnDelete::Restrict);
+        let (blocking, removed) =
+            all.await?.into_iter().flatten().partition(|item| item.on_delete() == OnDelete::Restrict);
         let lang = visitor.lang();
-        let sentence =
-            |key, all: Vec<Reference>| (!all.is_empty()).then(|| lang.with(key, "list", format_referrers(lang, &all).as_str()));
+        let sentence = |key, all: Vec<Reference>| {
+            (!all.is_empty()).then(|| lang.with(key, "list", format_referrers(lang, &all).as_str()))
+        };
         Ok(Self { refusal: sentence("referrers-refuse", blocking), cascade: sentence("referrers-cascade", removed) })
     }
 }

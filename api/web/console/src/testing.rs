@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use axum::Router;
 use prometheus::Registry;
-use woad_http::{RejectionResponder, Metrics, Services, ErrorFormat, middleware};
+use woad_http::{ErrorFormat, Metrics, RejectionResponder, Services, middleware};
 use woad_identity::user::{self, Authority};
 use woad_identity::{Caller, UserId};
-pub(crate) use woad_test_realm::{TestResponse, Browser, PageExt, vo};
+pub(crate) use woad_test_realm::{Browser, PageExt, TestResponse, vo};
 use woad_test_realm::{TestRealm, cheap_password_hash};
 use woad_ui::error::DefaultPageRenderer;
 
@@ -46,7 +46,8 @@ impl ConsoleFixture {
         fixture.create_user("ada", ADA);
         fixture.create_user("mira", MIRA);
         fixture.create_user("ben", BEN);
-        fixture.run_operation(|tx| user::set_authority(tx, &vo(), ADA, Authority::Administrator, true, &Caller::system()));
+        fixture
+            .run_operation(|tx| user::set_authority(tx, &vo(), ADA, Authority::Administrator, true, &Caller::system()));
         fixture
     }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use woad_identity::group::{self, NewGroup, MembershipPeriod};
+use woad_identity::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::policy::{self, MatchingPolicy, PolicyFields, PolicyRule, UserSelector};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::user::{
@@ -11,7 +11,7 @@ use woad_identity::user::{
 use woad_identity::{Caller, GroupId, UserId};
 use woad_test_realm::NOW_MS;
 
-use crate::testing::{PageExt, Fixture, vo};
+use crate::testing::{Fixture, PageExt, vo};
 
 const ALICE: UserId = UserId([1; 16]);
 const PROVENANCE: Provenance = Provenance::Administrator;
@@ -57,7 +57,11 @@ async fn managed_groups_come_first_and_pages_stay_small() {
     fixture.run_operation(|tx| group::add_manager(tx, &vo(), new.id, ALICE, &system));
     let browser = fixture.signed_in("alice").await;
     let page = browser.get("/account/groups").await;
-    assert!(page.contains_text("zeta") && page.contains_text("1–50 of 61") && page.text.len() < 100 * 1024, "{}", page.text.len());
+    assert!(
+        page.contains_text("zeta") && page.contains_text("1–50 of 61") && page.text.len() < 100 * 1024,
+        "{}",
+        page.text.len()
+    );
     let next = browser.get("/account/groups?from=50").await;
     assert!(next.contains_text("51–61 of 61") && !next.contains_text("zeta"));
 }
@@ -70,12 +74,24 @@ async fn user_leaves_group_after_confirming_the_consequences() {
     let browser = fixture.signed_in("alice").await;
     let id = top.to_string();
     let confirmation = browser.open_and_submit("/account/groups", &[("leave", &id)]).await;
-    assert!(confirmation.contains_text("Leave river?") && confirmation.contains_text("You also leave the group below it"), "{}", confirmation.text);
+    assert!(
+        confirmation.contains_text("Leave river?") && confirmation.contains_text("You also leave the group below it"),
+        "{}",
+        confirmation.text
+    );
     assert_eq!(fixture.read_as_system(|access| access.user_groups(ALICE)).len(), 2);
     let left = browser.submit_form("/account/groups", &confirmation, &[]).await;
     let page = browser.get(left.location()).await;
-    assert!(page.contains_text("You are no longer in river.") && page.contains_text("You are in no group yet."), "{}", page.text);
-    assert_eq!(browser.submit_form("/account/groups", &confirmation, &[]).await.location(), "/account/groups", "once is enough");
+    assert!(
+        page.contains_text("You are no longer in river.") && page.contains_text("You are in no group yet."),
+        "{}",
+        page.text
+    );
+    assert_eq!(
+        browser.submit_form("/account/groups", &confirmation, &[]).await.location(),
+        "/account/groups",
+        "once is enough"
+    );
     let other = fixture.signed_in("bob").await.open_and_submit("/account/groups", &[("leave", "river")]).await;
     assert_eq!(other.status, 400);
 }
@@ -105,7 +121,10 @@ async fn user_sees_own_linked_identities() {
     }
     assert!(page.contains_text(&format!("ssh-ed25519 SHA256:{}", key.key.fingerprint())));
     let other = fixture.signed_in("bob").await.get("/account").await;
-    assert!(other.contains_text("No other login, certificate or SSH key belongs to your account.") && !other.contains_text("SHA256"));
+    assert!(
+        other.contains_text("No other login, certificate or SSH key belongs to your account.")
+            && !other.contains_text("SHA256")
+    );
 }
 
 #[tokio::test]
@@ -117,7 +136,12 @@ async fn external_account_is_unlinked_after_confirmation() {
     let browser = fixture.signed_in("alice").await;
     let page = browser.get("/account").await;
     let confirmation = browser.submit_form_to("/account", &page, "/account/logins", &[]).await;
-    assert!(confirmation.contains_text("Remove this linked login?") && confirmation.contains_text("https://login.example.edu"), "{}", confirmation.text);
+    assert!(
+        confirmation.contains_text("Remove this linked login?")
+            && confirmation.contains_text("https://login.example.edu"),
+        "{}",
+        confirmation.text
+    );
     let gone = browser.submit_form("/account/logins/remove", &confirmation, &[]).await;
     assert!(browser.get(gone.location()).await.contains_text("The linked login is removed."));
     assert!(fixture.read_as_system(|access| access.user(ALICE)).unwrap().row.linked.is_empty());
@@ -129,8 +153,11 @@ async fn session_is_shown_with_browser_ip_address_and_age() {
     let (first, second) = (fixture.signed_in("alice").await, fixture.browser());
     let agent = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
     let page = second.get("/login").await;
-    let fields =
-        [("csrf", page.field_value("csrf")), ("username", "alice".into()), ("password", crate::testing::PASSWORD.into())];
+    let fields = [
+        ("csrf", page.field_value("csrf")),
+        ("username", "alice".into()),
+        ("password", crate::testing::PASSWORD.into()),
+    ];
     let fields: Vec<(&str, &str)> =
         fields.iter().map(|(name, value): &(&str, String)| (*name, value.as_str())).collect();
     let headers = [("content-type", crate::testing::FORM_CONTENT_TYPE), ("user-agent", agent)];
@@ -138,7 +165,9 @@ async fn session_is_shown_with_browser_ip_address_and_age() {
     fixture.advance_time(Duration::from_secs(180));
     let page = first.get("/account").await;
     assert!(
-        page.contains_text("Firefox, Linux") && page.contains_text("active 3 minutes ago") && page.contains_text("active now"),
+        page.contains_text("Firefox, Linux")
+            && page.contains_text("active 3 minutes ago")
+            && page.contains_text("active now"),
         "{}",
         page.text
     );

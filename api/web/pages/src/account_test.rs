@@ -9,7 +9,7 @@ use woad_identity::realm::{self, RealmPatch};
 use woad_identity::session::SessionId;
 use woad_identity::{Caller, password};
 
-use crate::testing::{Browser, CALLBACK, PASSWORD, PageExt, Fixture, is_login_redirect, vo};
+use crate::testing::{Browser, CALLBACK, Fixture, PASSWORD, PageExt, is_login_redirect, vo};
 
 const NEW_PASSWORD: &str = "a new sentence of words";
 
@@ -29,7 +29,10 @@ async fn session_can_be_terminated_from_another_session() {
         let response = stranger.post("/account/sessions/end", &[("csrf", &foreign), ("session", id)]).await;
         assert_eq!(response.location(), "/account?done=session");
     }
-    assert!(first.get("/account").await.contains_text("You are signed in at 2 places."), "a stranger ends none of them");
+    assert!(
+        first.get("/account").await.contains_text("You are signed in at 2 places."),
+        "a stranger ends none of them"
+    );
     let csrf = page.field_value("csrf");
     let id = |browser: &Browser<'_>| {
         let token = browser.jar.borrow()["__Host-woad"].clone();
@@ -103,7 +106,8 @@ async fn current_password_guesses_are_throttled() {
     let fixture = Fixture::new();
     let browser = fixture.signed_in("alice").await;
     let csrf = browser.get("/account").await.field_value("csrf");
-    let guess = [("csrf", csrf.as_str()), ("current", "wrong horse"), ("password", NEW_PASSWORD), ("again", NEW_PASSWORD)];
+    let guess =
+        [("csrf", csrf.as_str()), ("current", "wrong horse"), ("password", NEW_PASSWORD), ("again", NEW_PASSWORD)];
     for _ in 0..6 {
         assert_eq!(browser.post("/account/password", &guess).await.status, 403);
     }
@@ -140,7 +144,9 @@ async fn link_sets_password_once_and_opening_it_does_not_consume_it() {
     let page = browser.get(response.location()).await;
     assert!(page.contains_text("Your password is set.") && page.field_value("username") == "alice", "{}", page.text);
     assert!(is_login_redirect(&session.get("/account").await), "the old sessions are over");
-    for response in [browser.get(&path).await, browser.post(&path, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await] {
+    for response in
+        [browser.get(&path).await, browser.post(&path, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await]
+    {
         assert_eq!(response.status, 410);
         assert!(response.contains_text("This link works no more"));
     }

@@ -9,19 +9,19 @@ use http::StatusCode;
 use raft_store_core::{AbortError, Freshness, Read, Timestamp, TxDecision};
 use woad_http::Services;
 use woad_http::page::{CsrfCheckedCall, PageCall, PageErrorKind};
-use woad_identity::csrf;
 use woad_identity::aup::{self, AcceptableUsePolicy, SignAupError};
+use woad_identity::csrf;
 use woad_identity::session::LiveSession;
 use woad_identity::user::User;
 use woad_ui::menu::Menu;
 
 use crate::error::PageError;
-use crate::html::{message_with_text, message_with_link};
-use crate::return_target::ReturnTarget;
-use crate::layout::PageLayout;
+use crate::html::{message_with_link, message_with_text};
 use crate::i18n::Lang;
+use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
-use crate::{language, time_format, page};
+use crate::return_target::ReturnTarget;
+use crate::{language, page, time_format};
 
 /// The path of this page.
 pub(crate) const PATH: &str = "/rules";
@@ -62,7 +62,13 @@ pub(crate) struct SignAupForm {
 }
 
 impl SignAupForm {
-    pub(crate) fn new(lang: Lang, action: &'static str, user: &User, aup: &AcceptableUsePolicy, now: Timestamp) -> Self {
+    pub(crate) fn new(
+        lang: Lang,
+        action: &'static str,
+        user: &User,
+        aup: &AcceptableUsePolicy,
+        now: Timestamp,
+    ) -> Self {
         Self {
             action,
             csrf: String::new(),
@@ -87,7 +93,9 @@ pub(crate) fn signature_status(lang: Lang, aup: &AcceptableUsePolicy, user: &Use
     let signed_ms = aup::signed_ms(user).filter(|at| aup.terms.is_current_version(*at));
     let (message, is_due) = match (aup.terms.blocked_from_ms(user), signed_ms) {
         (Some(deadline), _) if deadline <= now.0 => (lang.text("rules-due-now"), true),
-        (Some(deadline), None) => (lang.with("rules-due-by", "day", time_format::format_date_time(lang, deadline).words), true),
+        (Some(deadline), None) => {
+            (lang.with("rules-due-by", "day", time_format::format_date_time(lang, deadline).words), true)
+        }
         (Some(deadline), Some(_)) => (lang.with("rules-signed-until", "day", day(deadline)), false),
         (None, Some(signed)) => (lang.with("rules-signed", "day", day(signed)), false),
         // A service account, which does not sign.
@@ -127,7 +135,11 @@ pub(crate) async fn render(
         Ok(form) => (Some(form), None),
         Err(sign_in) => (None, Some(sign_in)),
     };
-    Ok(page::render_redirecting(status, &build_page(visit, shell, aup, (form, sign_in), (status, error)), redirects_to_client))
+    Ok(page::render_redirecting(
+        status,
+        &build_page(visit, shell, aup, (form, sign_in), (status, error)),
+        redirects_to_client,
+    ))
 }
 
 fn build_page(
@@ -157,7 +169,12 @@ async fn load_context(visit: &mut PageRequest) -> Result<AupPageContext, PageErr
             let return_target = text.as_ref().map(|text| ReturnTarget::open(view, realm, text)).transpose()?;
             let (aup, session) = (aup::get(view, &realm.key)?, visit.session(view)?);
             let is_stale = matches!(return_target, Some(None));
-            Ok((!is_stale).then(|| AupPageContext { rules: aup, session, onwards: return_target.flatten(), now: view.now() }))
+            Ok((!is_stale).then(|| AupPageContext {
+                rules: aup,
+                session,
+                onwards: return_target.flatten(),
+                now: view.now(),
+            }))
         })
         .await?;
     let context = context.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
@@ -177,18 +194,25 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     respond(&visit, context, (StatusCode::OK, None)).await
 }
 
-async fn respond(visit: &PageRequest, context: AupPageContext, status_and_error: (StatusCode, Option<String>)) -> Result<Response, PageError> {
+async fn respond(
+    visit: &PageRequest,
+    context: AupPageContext,
+    status_and_error: (StatusCode, Option<String>),
+) -> Result<Response, PageError> {
     let AupPageContext { rules: aup, session, onwards: return_target, now } = context;
     let Some(aup) = aup else {
         // The policy was removed while the user was on the way here.
-        return return_target.map_or_else(|| Err(visit.fail(PageErrorKind::NotFound)), |target| Ok(page::see_other(&target.url())));
+        return return_target
+            .map_or_else(|| Err(visit.fail(PageErrorKind::NotFound)), |target| Ok(page::see_other(&target.url())));
     };
     let realm = &visit.call.realm.key;
-    let redirects_to_client = return_target.as_ref().and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client);
+    let redirects_to_client =
+        return_target.as_ref().and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client);
     let continuation = return_target.as_ref().map(|return_target| return_target.continuation().to_owned());
     let form = if let Some(session) = &session {
         let csrf = visit.view(Freshness::Local, |view| csrf::issue_token(view, realm, session.hash())).await?;
-        let form = SignAupForm { csrf, continuation, ..SignAupForm::new(visit.lang, PATH, &session.user().row, &aup, now) };
+        let form =
+            SignAupForm { csrf, continuation, ..SignAupForm::new(visit.lang, PATH, &session.user().row, &aup, now) };
         if return_target.is_none() {
             // Nothing is waiting for the signature, so render this like the other account pages.
             let shell = visit.view(Freshness::Linearizable, |view| layout_with_menu(visit, view, session)).await?;
@@ -197,7 +221,8 @@ async fn respond(visit: &PageRequest, context: AupPageContext, status_and_error:
         }
         Ok(form)
     } else {
-        let return_to = visit.view(Freshness::Local, |view| login_continuation(view, visit, continuation.as_deref())).await?;
+        let return_to =
+            visit.view(Freshness::Local, |view| login_continuation(view, visit, continuation.as_deref())).await?;
         Err(format!("/login?continue={return_to}"))
     };
     render(visit, &aup, form, status_and_error, redirects_to_client).await
@@ -212,7 +237,10 @@ fn layout_with_menu(visit: &PageRequest, read: &impl Read, session: &LiveSession
 
 /// Returns the continuation for the sign-in page: the pending one if there is one, or else one that returns here.
 fn login_continuation(read: &impl Read, visit: &PageRequest, continuation: Option<&str>) -> Result<String, AbortError> {
-    continuation.map_or_else(|| ReturnTarget::create_page_continuation(read, &visit.call.realm.key, PATH), |text| Ok(text.to_owned()))
+    continuation.map_or_else(
+        || ReturnTarget::create_page_continuation(read, &visit.call.realm.key, PATH),
+        |text| Ok(text.to_owned()),
+    )
 }
 
 /// Handles `POST /rules`.
@@ -232,8 +260,10 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         None => Ok(page::see_other(&page_url(context.onwards.as_ref().map(ReturnTarget::continuation)))),
         Some(Err(SignAupError::VersionChanged)) => {
             let error = Some(visit.lang.text("rules-changed"));
-            let context =
-                AupPageContext { rules: visit.view(Freshness::Linearizable, |view| load_current(view, &visit)).await?, ..context };
+            let context = AupPageContext {
+                rules: visit.view(Freshness::Linearizable, |view| load_current(view, &visit)).await?,
+                ..context
+            };
             respond(&visit, context, (StatusCode::CONFLICT, error)).await
         }
         Some(_) => Ok(page::see_other(&destination)),

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use woad_identity::aup::{self, SignatureRenewal, AupPatch};
+use woad_identity::aup::{self, AupPatch, SignatureRenewal};
 use woad_identity::{Caller, UserId};
 
-use crate::testing::{PASSWORD, PageExt, Fixture, is_login_redirect, vo};
+use crate::testing::{Fixture, PASSWORD, PageExt, is_login_redirect, vo};
 
 const ALICE: UserId = UserId([1; 16]);
 const DAY: Duration = Duration::from_secs(86_400);
@@ -102,7 +102,11 @@ async fn signature_is_rejected_if_the_aup_changed_meanwhile() {
     set_aup(&fixture, SignatureRenewal::Immediately);
     let response = browser.submit_form("/rules", &page, &[]).await;
     assert_eq!(response.status, 409);
-    assert!(response.contains_text("The rules were changed while you were reading.") && response.contains_text("AtOnce"), "{}", response.text);
+    assert!(
+        response.contains_text("The rules were changed while you were reading.") && response.contains_text("AtOnce"),
+        "{}",
+        response.text
+    );
     assert_eq!(browser.submit_form("/rules", &response, &[]).await.status, 303);
 }
 

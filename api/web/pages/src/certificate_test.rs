@@ -7,14 +7,14 @@ use std::time::Duration;
 use axum::Extension;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, UnixTime};
-use woad_grid_certificates::{ExpiredCrlPolicy, CaTrustStore};
-use woad_http::{ClientCertificates, ClientCertChain, ClientCertValidator};
+use woad_grid_certificates::{CaTrustStore, ExpiredCrlPolicy};
+use woad_http::{ClientCertChain, ClientCertValidator, ClientCertificates};
 use woad_identity::realm::{self, HostName, RealmPatch, SettingsPatch};
 use woad_identity::user::{self, CertificateIdentity, NewCertificate, Provenance};
 use woad_identity::{Caller, UserId};
 
 use crate::register_test;
-use crate::testing::{PASSWORD, PageExt, Fixture, vo};
+use crate::testing::{Fixture, PASSWORD, PageExt, vo};
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/testdata");
 const HOST: &str = "iam.example.org";
@@ -27,12 +27,14 @@ fn load_chain(file: &str) -> Vec<CertificateDer<'static>> {
 
 /// Returns a fixture whose browsers present the certificate chain in `file`, on every port.
 fn fixture_with_certificate(file: Option<&str>, port: Option<u16>) -> Fixture {
-    let trust = CaTrustStore::open(&Path::new(DATA).join("authorities"), ExpiredCrlPolicy::Use, UnixTime::now()).unwrap();
+    let trust =
+        CaTrustStore::open(&Path::new(DATA).join("authorities"), ExpiredCrlPolicy::Use, UnixTime::now()).unwrap();
     assert_eq!(trust.trusted_cas().len(), 1, "{:?}", trust.trusted_cas().findings());
     let trust = Arc::new(trust);
     let validator = ClientCertValidator::new(Arc::new(move || Some(Arc::clone(&trust))), Arc::new(|_| {}));
-    let mut fixture =
-        Fixture::with_services(|services| services.with_certificates(Some(Arc::new(ClientCertificates::new(validator, port)))));
+    let mut fixture = Fixture::with_services(|services| {
+        services.with_certificates(Some(Arc::new(ClientCertificates::new(validator, port))))
+    });
     let chain = ClientCertChain::from_handshake(file.map(load_chain).as_deref());
     fixture.router = fixture.router.clone().layer(Extension(chain));
     fixture
@@ -42,7 +44,8 @@ fn link_certificate(fixture: &Fixture, user: u8, file: &str) {
     let identity = CertificateIdentity::from_der(&load_chain(file)[0]).unwrap();
     let new = NewCertificate { identity, label: "Grid".into(), primary: false };
     let provenance = Provenance::Administrator;
-    fixture.run_operation(|tx| user::add_certificate(tx, &vo(), UserId([user; 16]), &new, provenance, &Caller::system()));
+    fixture
+        .run_operation(|tx| user::add_certificate(tx, &vo(), UserId([user; 16]), &new, provenance, &Caller::system()));
 }
 
 #[tokio::test]
@@ -54,12 +57,20 @@ async fn linked_certificate_signs_in_after_a_click() {
     assert!(login.elements().iter().any(|element| element.get("href") == Some("/login/certificate")));
     let page = browser.get("/login/certificate").await;
     assert_eq!(page.status, 200);
-    assert!(page.contains_text("signs you in as alice") && page.contains_text("/C=IT/O=Test Grid/CN=Alice Example"), "{}", page.text);
+    assert!(
+        page.contains_text("signs you in as alice") && page.contains_text("/C=IT/O=Test Grid/CN=Alice Example"),
+        "{}",
+        page.text
+    );
     assert!(page.cookie("__Host-woad").is_none(), "nothing happens by a link");
     let response = browser.submit_form("/login/certificate", &page, &[]).await;
     assert_eq!((response.status, response.location()), (303, "/home"));
     let account = browser.get("/account").await;
-    assert!(account.contains_text("alice") && account.contains_text("17 November 2046"), "its end is known now: {}", account.text);
+    assert!(
+        account.contains_text("alice") && account.contains_text("17 November 2046"),
+        "its end is known now: {}",
+        account.text
+    );
 
     let pending = fixture.continuation("rp", &[]);
     let browser = fixture.browser();
@@ -153,7 +164,10 @@ async fn user_links_and_unlinks_their_certificate() {
     let response = browser.open_and_submit("/account/certificate", &[]).await;
     assert_eq!(response.location(), "/account?done=certificate");
     let account = browser.get("/account?done=certificate").await;
-    assert!(account.contains_text("The certificate is linked.") && account.contains_text("/C=IT/O=Test Grid/CN=Alice Example"));
+    assert!(
+        account.contains_text("The certificate is linked.")
+            && account.contains_text("/C=IT/O=Test Grid/CN=Alice Example")
+    );
 
     let bob = fixture.signed_in("bob").await;
     let response = bob.open_and_submit("/account/certificate", &[]).await;
@@ -179,7 +193,9 @@ async fn old_session_cannot_link_and_last_credential_cannot_be_unlinked() {
     let browser = fixture.signed_in("alice").await;
     fixture.advance_time(Duration::from_secs(15 * 60 + 1));
     assert_eq!(browser.get("/account/certificate").await.location(), "/login?done=again");
-    assert!(browser.get("/login?done=again").await.contains_text("Please sign in again before you change how you sign in."));
+    assert!(
+        browser.get("/login?done=again").await.contains_text("Please sign in again before you change how you sign in.")
+    );
 
     fixture.create_user_without_password("carol", 3);
     link_certificate(&fixture, 3, ALICE);
@@ -205,7 +221,11 @@ async fn applicant_can_attach_their_certificate() {
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
     let (browser, fields) = (fixture.browser(), &register_test::MIRA[..4]);
     let without = register_test::fill_slowly(&fixture, &browser, "/register", fields).await;
-    assert!(without.status == 400 && without.contains_text("Applications here need a certificate."), "{}", without.text);
+    assert!(
+        without.status == 400 && without.contains_text("Applications here need a certificate."),
+        "{}",
+        without.text
+    );
     let page = browser.get("/register").await.elements();
     let show = page.iter().filter_map(|element| element.get("href")).find(|href| href.ends_with("?certificate=true"));
     let path = show.unwrap().strip_prefix("https://iam.example.org").unwrap();

@@ -8,22 +8,24 @@ use raft_store_core::{AbortError, Freshness, Read, TxDecision};
 use url::Url;
 use woad_http::Services;
 use woad_http::page::{CsrfCheckedCall, PageCall, PageErrorKind, redirect_to_client};
-use woad_identity::authorize::{self, ConsentApproval, CodeSeed, ConsentPrompt, ConsentSource, AuthorizeDecision, RedirectUrl};
+use woad_identity::authorize::{
+    self, AuthorizeDecision, CodeSeed, ConsentApproval, ConsentPrompt, ConsentSource, RedirectUrl,
+};
 use woad_identity::consent::ConsentDuration;
 use woad_identity::scope::ScopeList;
 use woad_identity::session::LiveSession;
 use woad_identity::{csrf, realm};
 
 use crate::client_summary::{self, ClientSummary};
-use crate::error::{PageError, DefaultPageRenderer};
-use crate::html::{message_with_text, escape_text};
+use crate::error::{DefaultPageRenderer, PageError};
+use crate::html::{escape_text, message_with_text};
+use crate::i18n::Lang;
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
 use crate::return_target::PendingAuthorization;
 use crate::scopes::CustomScopeDescriptions;
-use crate::layout::PageLayout;
 use crate::switch_user::SwitchUserForm;
-use crate::i18n::Lang;
-use crate::page_request::PageRequest;
-use crate::{factor, language, page, aup, scopes};
+use crate::{aup, factor, language, page, scopes};
 
 #[derive(Template)]
 #[template(path = "consent.html")]
@@ -85,7 +87,11 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
 async fn load_pending(visit: &PageRequest, continuation: &str) -> Result<PendingAuthorization, PageError> {
     let browser_token = visit.call.pushed_request_binding();
     for freshness in [Freshness::Local, Freshness::Linearizable] {
-        let found = visit.view(freshness, |view| PendingAuthorization::resume(view, &visit.call.realm, continuation, browser_token.as_ref())).await?;
+        let found = visit
+            .view(freshness, |view| {
+                PendingAuthorization::resume(view, &visit.call.realm, continuation, browser_token.as_ref())
+            })
+            .await?;
         if let Some(pending) = found {
             return Ok(pending);
         }
@@ -124,7 +130,8 @@ fn build_page(
     let shell = visit.shell(read)?;
     let descriptions = CustomScopeDescriptions::load(read, &visit.call.realm.key)?;
     let client = ClientSummary::new(lang, &descriptions, &visit.call.realm.row, &prompt.client, &prompt.scopes)?;
-    let mut warnings: Vec<_> = client_summary::render_warning(lang, &prompt.client, &shell.organisation).into_iter().collect();
+    let mut warnings: Vec<_> =
+        client_summary::render_warning(lang, &prompt.client, &shell.organisation).into_iter().collect();
     if !prompt.can_be_remembered {
         warnings.push(Safe(escape_text(&lang.text("consent-warn-public"))));
     }
@@ -162,7 +169,12 @@ fn remember_options(lang: Lang, scopes: &ScopeList) -> Vec<RememberOption> {
         (ConsentDuration::OneHour, "consent-remember-one-hour"),
         (ConsentDuration::UntilRevoked, "consent-remember-until-revoked"),
     ];
-    all.map(|(choice, key)| RememberOption { value: choice.name(), words: lang.text(key), chosen: choice == preselected }).into()
+    all.map(|(choice, key)| RememberOption {
+        value: choice.name(),
+        words: lang.text(key),
+        chosen: choice == preselected,
+    })
+    .into()
 }
 
 /// Describes for the user where the code is sent: the redirect URI's host or, if it has none, its scheme.
@@ -204,16 +216,29 @@ fn approve(
     seed: &CodeSeed,
 ) -> Result<TxDecision<Result<RedirectUrl, Box<AuthorizeDecision>>>, AbortError> {
     let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
-        return Ok(TxDecision::NoWrite(Err(Box::new(AuthorizeDecision::ErrorPage(authorize::AuthorizePageError::ClientUnknown)))));
+        return Ok(TxDecision::NoWrite(Err(Box::new(AuthorizeDecision::ErrorPage(
+            authorize::AuthorizePageError::ClientUnknown,
+        )))));
     };
     let session = visit.session(tx)?;
     let caller = visit.call.caller(session.as_ref());
-    authorize::approve(tx, &realm, &pending.with_session(session.as_ref()), ConsentSource::JustGiven(approval), seed, &caller)
+    authorize::approve(
+        tx,
+        &realm,
+        &pending.with_session(session.as_ref()),
+        ConsentSource::JustGiven(approval),
+        seed,
+        &caller,
+    )
 }
 
 /// Builds the response when no code was issued. If the user would have to be asked again, the scopes to be granted now
 /// differ from those that the page showed, so the page has expired.
-fn respond_without_code(visit: &PageRequest, pending: &PendingAuthorization, evaluation: AuthorizeDecision) -> Result<Response, PageError> {
+fn respond_without_code(
+    visit: &PageRequest,
+    pending: &PendingAuthorization,
+    evaluation: AuthorizeDecision,
+) -> Result<Response, PageError> {
     match evaluation {
         AuthorizeDecision::Login(_) => Ok(page::see_other(&pending.login_url())),
         AuthorizeDecision::SecondFactor => Ok(page::see_other(&factor::step_up_address(&pending.text))),
@@ -234,5 +259,8 @@ async fn deny(visit: &PageRequest, pending: &PendingAuthorization) -> Result<Res
             authorize::deny(view, &realm, &pending.request).map(Some)
         })
         .await?;
-    denied.map_or_else(|| Err(visit.fail(PageErrorKind::Stale)), |evaluation| respond_without_code(visit, pending, evaluation))
+    denied.map_or_else(
+        || Err(visit.fail(PageErrorKind::Stale)),
+        |evaluation| respond_without_code(visit, pending, evaluation),
+    )
 }

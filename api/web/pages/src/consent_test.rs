@@ -5,7 +5,7 @@ use std::time::Duration;
 use woad_identity::UserId;
 use woad_identity::client::ClientPatch;
 
-use crate::testing::{TestResponse, Browser, CALLBACK, PASSWORD, PageExt, Fixture};
+use crate::testing::{Browser, CALLBACK, Fixture, PASSWORD, PageExt, TestResponse};
 
 async fn open_consent_page(browser: &Browser<'_>, text: &str) -> (String, TestResponse) {
     let path = format!("/consent?continue={text}");
@@ -26,7 +26,11 @@ async fn login_and_consent_lead_to_a_code() {
 
     let (path, page) = open_consent_page(&browser, &text).await;
     assert_eq!(page.status, 200, "{}", page.text);
-    assert!(page.contains_text("The <rp>") && page.contains_text("know who you are here") && page.contains_text("rp.example"));
+    assert!(
+        page.contains_text("The <rp>")
+            && page.contains_text("know who you are here")
+            && page.contains_text("rp.example")
+    );
     assert!(page.text.contains("read data in <bdi dir=\"auto\">/data</bdi>"));
     let (who, heading) = ("Signed in as <bdi dir=\"auto\">alice</bdi>.", "<h1>");
     assert!(page.text.find(who).unwrap() < page.text.find(heading).unwrap(), "first who is asked");
@@ -214,7 +218,8 @@ async fn individually_requested_claims_are_listed_individually() {
     let fixture = Fixture::new();
     let browser = fixture.signed_in("alice").await;
     let claims = r#"{"userinfo":{"picture":null,"birthdate":null}}"#;
-    let (_, page) = open_consent_page(&browser, &fixture.continuation("rp", &[("scope", "openid"), ("claims", claims)])).await;
+    let (_, page) =
+        open_consent_page(&browser, &fixture.continuation("rp", &[("scope", "openid"), ("claims", claims)])).await;
     assert!(page.contains_text("It learns your picture and date of birth."), "{}", page.text);
     assert!(page.contains_text("see your picture") && !page.contains_text("your name"));
 }
@@ -224,7 +229,11 @@ async fn the_page_lists_the_audiences() {
     let fixture = Fixture::new();
     let text = fixture.continuation("rp", &[("audience", "rp <b>storage https://wlcg.cern.ch/jwt/v1/any")]);
     let (_, page) = open_consent_page(&fixture.signed_in("alice").await, &text).await;
-    assert!(page.contains_text("The <rp> (rp), <b>storage, any grid service") && !page.text.contains("<b>"), "{}", page.text);
+    assert!(
+        page.contains_text("The <rp> (rp), <b>storage, any grid service") && !page.text.contains("<b>"),
+        "{}",
+        page.text
+    );
 }
 
 #[tokio::test]

@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use woad_identity::audience::Audience;
 use woad_identity::authorize::AuthorizationRequest;
-use woad_identity::client::{self, AuthMethod, ClientPatch, PresentedCredentials, ClientProof};
+use woad_identity::client::{self, AuthMethod, ClientPatch, ClientProof, PresentedCredentials};
 use woad_identity::device::{self, DeviceAuthorization, DeviceSeed, PollError, PresentedDeviceCode};
 use woad_identity::{Caller, ClientId, realm};
 use woad_test_realm::client_secret;
 
-use crate::testing::{TestResponse, Browser, PASSWORD, PageExt, Fixture, vo};
+use crate::testing::{Browser, Fixture, PASSWORD, PageExt, TestResponse, vo};
 
 const DEVICE: &str = "urn:ietf:params:oauth:grant-type:device_code";
 
@@ -44,7 +44,8 @@ impl Fixture {
         let polled = self.memory.run(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
             let (secret, method) = (client_secret(client), AuthMethod::ClientSecretBasic);
-            let presented = PresentedCredentials { client_id: client, proof: ClientProof::Secret(secret.reveal(), method) };
+            let presented =
+                PresentedCredentials { client_id: client, proof: ClientProof::Secret(secret.reveal(), method) };
             let client = client::authenticate(tx, &vo(), &presented)?.unwrap();
             let (code, audience) = (authorization.device_code.reveal(), Audience::default());
             let presented =
@@ -106,7 +107,8 @@ async fn code_and_link_lead_to_the_same_page_signed_in_or_not() {
 async fn each_form_decides_only_the_code_it_shows() {
     let fixture = Fixture::with_devices();
     let browser = fixture.signed_in("alice").await;
-    let (first, second) = (fixture.begin_device_authorization("tool", 1), fixture.begin_device_authorization("other", 2));
+    let (first, second) =
+        (fixture.begin_device_authorization("tool", 1), fixture.begin_device_authorization("other", 2));
     let (one, two) = (open_verification_page(&browser, &first).await, open_verification_page(&browser, &second).await);
     assert_eq!(browser.submit_form(&verification_link(&first), &one, &[]).await.location(), "/device?done=allowed");
     assert!(fixture.poll("tool", &first).is_ok());
@@ -129,7 +131,11 @@ async fn form_from_another_browser_or_for_other_scopes_grants_nothing() {
     assert_eq!(bob.submit_form(&verification_link(&authorization), &page, &[]).await.status, 403);
     assert_eq!(alice.submit_form(&verification_link(&authorization), &page, &[("csrf", "")]).await.status, 403);
     for (field, value) in [("scope", "openid"), ("scope", "a\"b"), ("user_code", ""), ("user_code", "x")] {
-        assert_eq!(alice.submit_form(&verification_link(&authorization), &page, &[(field, value)]).await.status, 400, "{field} {value}");
+        assert_eq!(
+            alice.submit_form(&verification_link(&authorization), &page, &[(field, value)]).await.status,
+            400,
+            "{field} {value}"
+        );
     }
     assert_eq!(fixture.poll("tool", &authorization), Err(PollError::Pending));
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::{Caller, UserId};
 
-use crate::testing::{Browser, PASSWORD, PageExt, Fixture, queued_emails, vo};
+use crate::testing::{Browser, Fixture, PASSWORD, PageExt, queued_emails, vo};
 
 const NEW_EMAIL: &str = "alice@new.example";
 
@@ -46,13 +46,22 @@ async fn new_email_takes_effect_after_confirmation_on_the_link_page() {
     let login = phone.get(&link).await.location().to_owned();
     assert_eq!(phone.sign_in(&login, "alice", PASSWORD).await.location(), link);
     let page = phone.get(&link).await;
-    assert!(page.contains_text("Use this e-mail address?") && page.contains_text(NEW_EMAIL) && page.contains_text("alice@example.org"), "{}", page.text);
+    assert!(
+        page.contains_text("Use this e-mail address?")
+            && page.contains_text(NEW_EMAIL)
+            && page.contains_text("alice@example.org"),
+        "{}",
+        page.text
+    );
     assert_eq!(stored_email(&fixture), "alice@example.org", "opening the link changes nothing");
     let done = phone.submit_form(&link, &page, &[]).await;
     assert!(phone.get(done.location()).await.contains_text("Your e-mail address is alice@new.example now."));
     assert_eq!(stored_email(&fixture), NEW_EMAIL);
     let told: Vec<_> = queued_emails(&fixture).into_iter().filter(|(to, _)| to == "alice@example.org").collect();
-    assert!(told.len() == 1 && !told[0].1.contains(NEW_EMAIL), "the old address is told, but not the new one: {told:?}");
+    assert!(
+        told.len() == 1 && !told[0].1.contains(NEW_EMAIL),
+        "the old address is told, but not the new one: {told:?}"
+    );
     assert_eq!(phone.get(&link).await.status, 410, "it works once");
 }
 
@@ -77,7 +86,11 @@ async fn email_change_requires_recent_sign_in() {
     assert!(alice.get(&login).await.contains_text("Please sign in again"));
     assert_eq!(alice.sign_in(&login, "alice", PASSWORD).await.location(), "/account/email");
     let wrong = alice.open_and_submit("/account/email", &[("email", "alice")]).await;
-    assert!(wrong.status == 400 && wrong.contains_text("This is not an e-mail address.") && wrong.field_value("email") == "alice");
+    assert!(
+        wrong.status == 400
+            && wrong.contains_text("This is not an e-mail address.")
+            && wrong.field_value("email") == "alice"
+    );
 }
 
 #[tokio::test]

@@ -8,9 +8,9 @@ use woad_identity::link::LinkKind;
 use woad_identity::realm::{self, HostName, RealmPatch, SettingsPatch};
 use woad_identity::user::{self, Email, Provenance, UserPatch};
 use woad_identity::{Caller, UserId, factor};
-use woad_test_authenticator::{PasskeyAlgorithm, AuthenticatorApp, Passkey};
+use woad_test_authenticator::{AuthenticatorApp, Passkey, PasskeyAlgorithm};
 
-use crate::testing::{TestResponse, Browser, PASSWORD, PageExt, Fixture, queued_emails, vo};
+use crate::testing::{Browser, Fixture, PASSWORD, PageExt, TestResponse, queued_emails, vo};
 
 const ALICE: UserId = UserId([1; 16]);
 const VERIFY_PATH: &str = "/login/factor";
@@ -52,7 +52,12 @@ async fn sign_in_with_app(fixture: &Fixture) -> (Browser<'_>, AuthenticatorApp, 
     (browser, app, AuthenticatorApp::recovery_codes(&after.text))
 }
 
-async fn submit_passkey(browser: &Browser<'_>, path: &str, passkey: &mut Passkey, extra: &[(&str, &str)]) -> TestResponse {
+async fn submit_passkey(
+    browser: &Browser<'_>,
+    path: &str,
+    passkey: &mut Passkey,
+    extra: &[(&str, &str)],
+) -> TestResponse {
     let page = browser.get(path).await;
     let response = passkey.respond_to_page(&page.text);
     let fields: Vec<_> =
@@ -91,7 +96,12 @@ async fn authenticator_app_is_added_required_and_removed() {
 
     let confirmation = again.submit_form_to("/account", &again.get("/account").await, "/account/factors", &[]).await;
     assert!(confirmation.contains_text("Remove this second factor?"));
-    assert!(again.get(again.submit_form("", &confirmation, &[]).await.location()).await.contains_text("The second factor is removed."));
+    assert!(
+        again
+            .get(again.submit_form("", &confirmation, &[]).await.location())
+            .await
+            .contains_text("The second factor is removed.")
+    );
     fixture.signed_in("alice").await;
 }
 
@@ -101,14 +111,25 @@ async fn c3_lg13_password_alone_cannot_skip_a_step_or_add_a_factor() {
     sign_in_with_app(&fixture).await;
     let thief = browser_after_password(&fixture, VERIFY_PATH).await;
     let csrf = thief.get(VERIFY_PATH).await.field_value("csrf");
-    let steps =
-        [VERIFY_PATH, ADD_PATH, "/login/factor/mail", "/login/password", "/login/rules", "/login/profile", "/login/passkey"];
+    let steps = [
+        VERIFY_PATH,
+        ADD_PATH,
+        "/login/factor/mail",
+        "/login/password",
+        "/login/rules",
+        "/login/profile",
+        "/login/passkey",
+    ];
     for path in steps.into_iter().chain(["/account/factors/add", "/account/factors/remove", "/account/recovery-codes"])
     {
         let sent = [("csrf", csrf.as_str()), ("code", ""), ("factor", "app"), ("sure", path)];
         let empty_passkey = [("csrf", csrf.as_str()), ("client_data", "")];
         for response in [thief.get(path).await, thief.post(path, &sent).await, thief.post(path, &empty_passkey).await] {
-            assert!(response.status < 500 && AuthenticatorApp::from_page(&response.text).is_none(), "{path}: {}", response.text);
+            assert!(
+                response.status < 500 && AuthenticatorApp::from_page(&response.text).is_none(),
+                "{path}: {}",
+                response.text
+            );
             assert!(!is_signed_in(&thief).await, "{path}");
         }
     }
@@ -138,7 +159,10 @@ async fn c2_c16_one_secret_per_browser_and_old_app_works_until_new_one_is_confir
     assert_eq!(other.open_and_submit(VERIFY_PATH, &[("code", &next_code(&fixture, &old))]).await.location(), "/home");
     assert_ne!(AuthenticatorApp::from_page(&open_add_factor_page(&other).await.text), Some(new.clone()));
 
-    assert_eq!(browser.open_and_submit(ADD_PATH, &[("code", &next_code(&fixture, &new))]).await.location(), "/account?done=factor");
+    assert_eq!(
+        browser.open_and_submit(ADD_PATH, &[("code", &next_code(&fixture, &new))]).await.location(),
+        "/account?done=factor"
+    );
     let later = browser_after_password(&fixture, VERIFY_PATH).await;
     assert_eq!(later.open_and_submit(VERIFY_PATH, &[("code", &next_code(&fixture, &old))]).await.status, 403);
     assert_eq!(later.open_and_submit(VERIFY_PATH, &[("code", &next_code(&fixture, &new))]).await.location(), "/home");
@@ -158,10 +182,16 @@ async fn c3_first_required_factor_needs_email_link_bound_to_this_browser() {
     };
     set_email("alice@example.org");
     require_for_all_users(&fixture);
-    let (browser, thief) = (browser_after_password(&fixture, ADD_PATH).await, browser_after_password(&fixture, ADD_PATH).await);
+    let (browser, thief) =
+        (browser_after_password(&fixture, ADD_PATH).await, browser_after_password(&fixture, ADD_PATH).await);
     let page = browser.get(ADD_PATH).await;
     assert!(AuthenticatorApp::from_page(&page.text).is_none() && !page.contains_text("alice@"));
-    assert!(browser.get(browser.submit_form(ADD_PATH, &page, &[]).await.location()).await.contains_text("The link is on its way."));
+    assert!(
+        browser
+            .get(browser.submit_form(ADD_PATH, &page, &[]).await.location())
+            .await
+            .contains_text("The link is on its way.")
+    );
     let (to, text) = queued_emails(&fixture).pop().unwrap();
     assert_eq!(to, "alice@example.org");
     let link = text.lines().find_map(|line| line.strip_prefix(ORIGIN)).unwrap();
@@ -225,10 +255,16 @@ async fn adding_a_factor_is_cancelled_when_its_session_is_terminated() {
 async fn new_recovery_codes_replace_the_old_ones_and_a_reset_removes_everything() {
     let fixture = Fixture::new();
     let (browser, _, old) = sign_in_with_app(&fixture).await;
-    let confirmation = browser.submit_form_to("/account", &browser.get("/account").await, "/account/recovery-codes", &[]).await;
+    let confirmation =
+        browser.submit_form_to("/account", &browser.get("/account").await, "/account/recovery-codes", &[]).await;
     let new = AuthenticatorApp::recovery_codes(&browser.submit_form("", &confirmation, &[]).await.text);
     let later = browser_after_password(&fixture, VERIFY_PATH).await;
-    assert!(later.open_and_submit(VERIFY_PATH, &[("recovery", &old[0])]).await.contains_text("This is none of your recovery codes"));
+    assert!(
+        later
+            .open_and_submit(VERIFY_PATH, &[("recovery", &old[0])])
+            .await
+            .contains_text("This is none of your recovery codes")
+    );
     assert_eq!(later.open_and_submit(VERIFY_PATH, &[("recovery", &new[9])]).await.location(), "/home");
 
     fixture.run_operation(|tx| factor::reset(tx, &vo(), ALICE, &Caller::system()));
@@ -239,7 +275,8 @@ async fn new_recovery_codes_replace_the_old_ones_and_a_reset_removes_everything(
 #[tokio::test]
 async fn c5_passwordless_sign_in_needs_user_verification_and_opt_in() {
     let fixture = Fixture::new();
-    let (mut phone, mut key) = (Passkey::new(ORIGIN, PasskeyAlgorithm::Es256), Passkey::new(ORIGIN, PasskeyAlgorithm::EdDsa));
+    let (mut phone, mut key) =
+        (Passkey::new(ORIGIN, PasskeyAlgorithm::Es256), Passkey::new(ORIGIN, PasskeyAlgorithm::EdDsa));
     let browser = fixture.signed_in("alice").await;
     open_add_factor_page(&browser).await;
     let codes = submit_passkey(&browser, ADD_PATH, &mut phone, &[("alone", "true"), ("label", "<Phone>")]).await;

@@ -8,8 +8,8 @@ use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, TxDecision};
 use url::form_urlencoded::Serializer;
-use woad_enrolment::forgotten_password::{self, MAX_ACCOUNTS};
 use woad_enrolment::email::LinkRandomness;
+use woad_enrolment::forgotten_password::{self, MAX_ACCOUNTS};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::realm::{self, Realm};
@@ -19,10 +19,10 @@ use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::plain;
 use crate::input::FormInput;
-use crate::message::{self, PageMessage};
 use crate::layout::PageLayout;
+use crate::message::{self, PageMessage};
 use crate::page_request::PageRequest;
-use crate::{language, page, layout, support};
+use crate::{language, layout, page, support};
 
 /// The form field, and the query parameter that prefills it.
 const LOGIN: &str = "username";
@@ -85,7 +85,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         return render(&visit, username, (StatusCode::OK, None), FormErrors::empty()).await;
     }
     let organisation = layout::organisation_name(realm);
-    let no_email_hint = support::contact_message(lang, &realm.row, &organisation, "forgotten-none", "forgotten-none-general");
+    let no_email_hint =
+        support::contact_message(lang, &realm.row, &organisation, "forgotten-none", "forgotten-none-general");
     let message = PageMessage {
         title: lang.text("forgotten-sent-title"),
         words: vec![plain(&lang.text("forgotten-sent")), no_email_hint],

@@ -5,7 +5,7 @@ use woad_identity::outbox::{self, MessageContent, MessageKind, MessageState};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 
 use crate::register_test::{self, MIRA, checkbox_names, fill_slowly};
-use crate::testing::{PASSWORD, PageExt, Fixture, vo};
+use crate::testing::{Fixture, PASSWORD, PageExt, vo};
 
 const NEW_PASSWORD: &str = "a longer one of 2 words";
 
@@ -69,7 +69,12 @@ async fn password_chosen_before_email_verification_does_not_work() {
     assert!(stranger.get("/account").await.location().starts_with("/login"));
     assert_eq!(stranger.sign_in("/login", "mvogt", PASSWORD).await.status, 403);
 
-    owner.open_and_submit(&register_test::latest_emailed_link(&fixture), &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
+    owner
+        .open_and_submit(
+            &register_test::latest_emailed_link(&fixture),
+            &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)],
+        )
+        .await;
     assert_eq!(stranger.sign_in("/login", "mvogt", PASSWORD).await.status, 403);
     assert_eq!(owner.sign_in("/login", "mvogt", NEW_PASSWORD).await.status, 303);
 }

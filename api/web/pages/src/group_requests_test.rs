@@ -4,7 +4,7 @@ use woad_identity::group::{self, NewGroup};
 use woad_identity::user::{self, Authority};
 use woad_identity::{Caller, GroupId, UserId};
 
-use crate::testing::{TestResponse, Browser, PageExt, Fixture, vo};
+use crate::testing::{Browser, Fixture, PageExt, TestResponse, vo};
 
 const ATLAS: GroupId = GroupId([0x11; 16]);
 const PAGE: &str = "/requests/groups";
@@ -43,8 +43,9 @@ async fn decide(browser: &Browser<'_>, fields: &[(&str, &str)]) -> TestResponse 
 async fn member_requests_to_join_and_manager_approves() {
     let fixture = fixture_with_groups();
     let (alice, bob) = (fixture.signed_in("alice").await, fixture.signed_in("bob").await);
-    let request_join =
-        async |group: &str, notes: &str| alice.open_and_submit("/account/groups", &[("group", group), ("notes", notes)]).await;
+    let request_join = async |group: &str, notes: &str| {
+        alice.open_and_submit("/account/groups", &[("group", group), ("notes", notes)]).await
+    };
     let unknown = request_join("PRODUCT", "x").await;
     assert_eq!(unknown.status, 400);
     assert!(unknown.contains_text("There is no group of this name.") && unknown.contains_text("atlas/<b>production"));
@@ -56,10 +57,16 @@ async fn member_requests_to_join_and_manager_approves() {
 
     assert!(checkbox_names(&alice).await.is_empty(), "she decides on nothing");
     let page = bob.get(PAGE).await;
-    assert!(page.contains_text("alice <b>") && page.contains_text("<i>I run\nthe shifts</i>") && page.contains_text("1 request waits"));
+    assert!(
+        page.contains_text("alice <b>")
+            && page.contains_text("<i>I run\nthe shifts</i>")
+            && page.contains_text("1 request waits")
+    );
     let waiting = checkbox_names(&bob).await;
     let [request] = waiting.as_slice() else { panic!("{waiting:?}") };
-    assert!(decide(&bob, &[("act", "approve")]).await.contains_text("You have chosen nobody, so nothing has happened."));
+    assert!(
+        decide(&bob, &[("act", "approve")]).await.contains_text("You have chosen nobody, so nothing has happened.")
+    );
     assert!(decide(&bob, &[(request, "true"), ("act", "refuse")]).await.contains_text("Say why: the person is told."));
     let wrong = decide(&bob, &[(request, "true"), ("act", "approve"), ("ends", "soon")]).await;
     assert!(wrong.status == 400 && wrong.contains_text("This is no day."));
@@ -98,7 +105,11 @@ async fn administrator_requests_membership_like_any_user() {
         assert!(page.contains_text("You are in no group yet."));
     }
     let page = bob.get(PAGE).await;
-    assert!(page.contains_text("2 requests wait") && page.contains_text("alice <b>") && page.contains_text("ada <b>"), "{}", page.text);
+    assert!(
+        page.contains_text("2 requests wait") && page.contains_text("alice <b>") && page.contains_text("ada <b>"),
+        "{}",
+        page.text
+    );
 }
 
 #[tokio::test]
@@ -120,14 +131,19 @@ async fn manager_extends_expiring_memberships() {
     let done = send(&[(&user, "true"), ("ends", "2030-01-01")]).await;
     assert_eq!(done.status, 303, "{}", done.text);
     let after = bob.get(done.location()).await;
-    assert!(after.contains_text("The memberships are extended.") && after.contains_text("No membership in this group ends"));
+    assert!(
+        after.contains_text("The memberships are extended.") && after.contains_text("No membership in this group ends")
+    );
     assert_eq!(bob.get(&format!("{PAGE}/nothing")).await.status, 404);
 }
 
 #[tokio::test]
 async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
     let fixture = fixture_with_groups();
-    let span = Some(group::MembershipPeriod { ends_ms: woad_test_realm::NOW_MS + 86_400_000, ..group::MembershipPeriod::PERMANENT });
+    let span = Some(group::MembershipPeriod {
+        ends_ms: woad_test_realm::NOW_MS + 86_400_000,
+        ..group::MembershipPeriod::PERMANENT
+    });
     let provenance = woad_identity::user::Provenance::Administrator;
     for number in 100..170 {
         let id = UserId([number; 16]);
@@ -138,7 +154,8 @@ async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
     let shown = bob.get(&page).await;
     assert!(shown.contains_text("70 memberships") && shown.contains_text("There are more."), "{}", shown.text);
     assert_eq!(woad_test_realm::controls::find_ambiguous_names(&shown.text), [""; 0], "all have one name");
-    let boxes = (100..170).map(|number| format!("person-{}", UserId([number; 16]))).filter(|name| shown.contains_text(name));
+    let boxes =
+        (100..170).map(|number| format!("person-{}", UserId([number; 16]))).filter(|name| shown.contains_text(name));
     let (boxes, csrf): (Vec<String>, _) = (boxes.collect(), shown.field_value("csrf"));
     let mut fields = vec![("csrf", csrf.as_str()), ("ends", "2030-01-01")];
     fields.extend(boxes.iter().map(|name| (name.as_str(), "true")));

@@ -6,8 +6,8 @@ use woad_identity::group::{self, NewGroup};
 use woad_identity::realm::SettingsPatch;
 use woad_identity::{Caller, GroupId, UserId};
 
-use crate::register_test::{checkbox_names, latest_emailed_link, fill_slowly, registration_fixture};
-use crate::testing::{Browser, PASSWORD, PageExt, Fixture, queued_emails, vo};
+use crate::register_test::{checkbox_names, fill_slowly, latest_emailed_link, registration_fixture};
+use crate::testing::{Browser, Fixture, PASSWORD, PageExt, queued_emails, vo};
 
 const TEAM: GroupId = GroupId([0xb1; 16]);
 const BERT: [(&str, &str); 4] =
@@ -93,8 +93,10 @@ async fn member_with_another_email_joins_after_inviter_approval() {
     let path = invite(&fixture, &alice, "bert@lab.example").await;
     let stranger = fixture.browser();
     let page = stranger.get(&path).await;
-    let login =
-        page.elements().into_iter().find_map(|one| one.get("href").filter(|to| to.contains("continue")).map(str::to_owned));
+    let login = page
+        .elements()
+        .into_iter()
+        .find_map(|one| one.get("href").filter(|to| to.contains("continue")).map(str::to_owned));
     assert_eq!(stranger.sign_in(&login.unwrap(), "bob", PASSWORD).await.location(), path, "back to the invitation");
     let page = stranger.get(&path).await;
     assert!(page.contains_text("is asked first"));

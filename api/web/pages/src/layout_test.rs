@@ -3,7 +3,7 @@
 use woad_identity::Caller;
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 
-use crate::testing::{PageExt, Fixture, vo};
+use crate::testing::{Fixture, PageExt, vo};
 
 /// Returns the URL of the footer's link to a language.
 fn language_link(response: &crate::testing::TestResponse, tag: &str) -> String {

@@ -6,32 +6,32 @@
 //! the same page with the errors, and no page allows any script but our own.
 
 mod account;
+mod aup;
 mod certificate;
 mod consent;
 mod device;
+mod emailed_link;
 mod factor;
 mod forgot_password;
 mod home;
 mod identity_source;
 mod invitation;
-mod password_link;
 mod login;
 mod logout;
-mod emailed_link;
 mod new_password;
-mod return_target;
+mod password_link;
 mod profile_page;
 mod register;
-mod aup;
+mod return_target;
 mod saml;
 mod switch_user;
 
 #[cfg(test)]
+mod account_details_test;
+#[cfg(test)]
 mod account_test;
 #[cfg(test)]
-mod email_change_test;
-#[cfg(test)]
-mod account_details_test;
+mod aup_test;
 #[cfg(test)]
 mod certificate_test;
 #[cfg(test)]
@@ -39,15 +39,17 @@ mod consent_test;
 #[cfg(test)]
 mod device_test;
 #[cfg(test)]
+mod email_change_test;
+#[cfg(test)]
 mod factor_test;
 #[cfg(test)]
 mod forgot_password_test;
 #[cfg(test)]
-mod layout_test;
-#[cfg(test)]
 mod group_requests_test;
 #[cfg(test)]
 mod invitation_test;
+#[cfg(test)]
+mod layout_test;
 #[cfg(test)]
 mod login_test;
 #[cfg(test)]
@@ -56,8 +58,6 @@ mod profile_test;
 mod register_test;
 #[cfg(test)]
 mod requests_test;
-#[cfg(test)]
-mod aup_test;
 #[cfg(test)]
 mod ssh_key_test;
 #[cfg(test)]
@@ -70,10 +70,10 @@ mod testing;
 mod unavailable_test;
 
 use axum::Router;
-use woad_http::{RejectionResponder, Route, Routes, Services, ErrorFormat, middleware};
+use woad_http::{ErrorFormat, RejectionResponder, Route, Routes, Services, middleware};
 use woad_ui::{
-    client_summary, login_redirect, error, form_errors, html, input, language, message, time_format, page, profile_inputs, scopes,
-    layout, support, i18n, serve_file, page_request,
+    client_summary, error, form_errors, html, i18n, input, language, layout, login_redirect, message, page,
+    page_request, profile_inputs, scopes, static_files, support, time_format,
 };
 
 /// Returns the routes for signing in at external identity providers, and those for SAML applications.
@@ -173,16 +173,16 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/invitation/{token}", invitation::submit))
         .with(Route::get("/link/{token}", password_link::show))
         .with(Route::post("/link/{token}", password_link::submit))
-        .with(Route::get("/woad/style.css", serve_file::serve_style))
-        .with(Route::get("/woad/console.js", serve_file::serve_script))
-        .with(Route::get("/woad/form-post.js", serve_file::serve_form_post_script))
-        .with(Route::get("/woad/passkey.js", serve_file::serve_passkey_script))
-        .with(Route::get("/woad/icon.svg", serve_file::serve_icon))
-        .with(Route::get("/woad/logo", serve_file::serve_logo))
+        .with(Route::get("/woad/style.css", static_files::serve_style))
+        .with(Route::get("/woad/console.js", static_files::serve_script))
+        .with(Route::get("/woad/form-post.js", static_files::serve_form_post_script))
+        .with(Route::get("/woad/passkey.js", static_files::serve_passkey_script))
+        .with(Route::get("/woad/icon.svg", static_files::serve_icon))
+        .with(Route::get("/woad/logo", static_files::serve_logo))
         // The asset paths of release 0.2: its pages may still be open, and its nodes may be running beside this one.
-        .with(Route::get("/ui/style.css", serve_file::serve_style))
-        .with(Route::get("/ui/icon.svg", serve_file::serve_icon))
-        .with(Route::get("/ui/logo", serve_file::serve_logo))
+        .with(Route::get("/ui/style.css", static_files::serve_style))
+        .with(Route::get("/ui/icon.svg", static_files::serve_icon))
+        .with(Route::get("/ui/logo", static_files::serve_logo))
 }
 
 /// Builds a router with only the pages, wrapped in the limit, logging and metrics middleware. It also responds to

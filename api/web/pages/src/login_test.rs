@@ -5,7 +5,7 @@ use std::time::Duration;
 use woad_identity::UserId;
 use woad_identity::keys::{KeyCache, SigningAlg};
 
-use crate::testing::{CALLBACK, PASSWORD, PageExt, Fixture, is_login_redirect, vo};
+use crate::testing::{CALLBACK, Fixture, PASSWORD, PageExt, is_login_redirect, vo};
 
 const REJECTION_MESSAGE: &str = "The user name or password is not right, or the account cannot be used.";
 const SESSION_COOKIE: &str = "__Host-woad";
@@ -141,7 +141,10 @@ async fn too_many_attempts_are_throttled_even_with_the_right_password() {
     }
     let response = browser.sign_in("/login", "alice", PASSWORD).await;
     assert_eq!(response.status, 429);
-    assert!(response.contains_text("Too many attempts. Try again in 1 second.") && !response.contains_text(REJECTION_MESSAGE));
+    assert!(
+        response.contains_text("Too many attempts. Try again in 1 second.")
+            && !response.contains_text(REJECTION_MESSAGE)
+    );
     assert_eq!(response.headers["retry-after"], "1");
     fixture.advance_time(Duration::from_secs(1));
     assert_eq!(browser.sign_in("/login", "alice", PASSWORD).await.status, 303);
@@ -229,7 +232,8 @@ async fn login_page_leads_only_to_registered_redirect_uris() {
 async fn client_can_sign_user_out_with_id_token_too_long_for_a_url() {
     let fixture = Fixture::new();
     let browser = fixture.signed_in("alice").await;
-    let signer = fixture.memory.with_view(|view| KeyCache::new().signer(view, &vo(), SigningAlg::Rs256)).unwrap().unwrap();
+    let signer =
+        fixture.memory.with_view(|view| KeyCache::new().signer(view, &vo(), SigningAlg::Rs256)).unwrap().unwrap();
     let claims = format!(
         r#"{{"iss":"https://iam.example.org/","sub":"{}","aud":"rp","kid":"RS256","iat":1,"exp":2,"groups":["{}"]}}"#,
         UserId([1; 16]),

@@ -12,17 +12,17 @@ use raft_store_core::{AbortError, Freshness, Read};
 use url::form_urlencoded::Serializer;
 use woad_http::page::{CSRF_FIELD, PageErrorKind, SessionlessCall};
 use woad_http::{Form, Services, cookie};
-use woad_identity::logout::{self, ValidatedLogout, LogoutParams};
+use woad_identity::logout::{self, LogoutParams, ValidatedLogout};
 use woad_identity::session::{self, LiveSession};
 use woad_identity::{client, csrf};
 
 use crate::error::PageError;
 use crate::html::message_with_text;
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
 use crate::saml;
 use crate::saml::idp::front_channel_logout_url;
-use crate::layout::PageLayout;
-use crate::page_request::PageRequest;
 use crate::{language, page};
 
 /// The parameter with the ID token that identifies the user whose session is meant.
@@ -79,7 +79,12 @@ pub(crate) async fn show(services: Services, SessionlessCall(call): SessionlessC
     Ok(page::render_redirecting(StatusCode::OK, &template, logout.redirect.is_some()))
 }
 
-fn build_page(visit: &PageRequest, read: &impl Read, logout: &ValidatedLogout, session: &LiveSession) -> Result<LogoutPage, AbortError> {
+fn build_page(
+    visit: &PageRequest,
+    read: &impl Read,
+    logout: &ValidatedLogout,
+    session: &LiveSession,
+) -> Result<LogoutPage, AbortError> {
     let (lang, realm, query) = (visit.lang, &visit.call.realm.key, &visit.call.query);
     let shell = visit.shell(read)?;
     let from = match &logout.client {
@@ -108,7 +113,8 @@ pub(crate) async fn submit(services: Services, SessionlessCall(call): Sessionles
     let continuation = form.get("continue");
     let (has_valid_csrf, LogoutContext { logout, session }, return_target) = visit
         .view(Freshness::Linearizable, |view| {
-            let return_target = continuation.map(|text| ReturnTarget::open(view, &visit.call.realm, text)).transpose()?;
+            let return_target =
+                continuation.map(|text| ReturnTarget::open(view, &visit.call.realm, text)).transpose()?;
             Ok((visit.call.has_valid_csrf(view)?, load_context(&visit, view, form)?, return_target.flatten()))
         })
         .await?;
@@ -149,7 +155,9 @@ async fn terminate_session(visit: &PageRequest, session: &LiveSession, next: &st
     let realm = &visit.call.realm.key;
     let next = &visit.view(Freshness::Local, |view| front_channel_logout_url(view, session, next)).await?;
     let _already_over = visit.transact(|tx| session::sign_out(tx, realm, session.hash(), &caller)).await?;
-    Ok(clear_session_cookie(saml::sp::redirect_to_idp_logout(visit, session, next).await?.unwrap_or_else(|| page::see_other(next))))
+    Ok(clear_session_cookie(
+        saml::sp::redirect_to_idp_logout(visit, session, next).await?.unwrap_or_else(|| page::see_other(next)),
+    ))
 }
 
 /// Returns the client's post-logout redirect URI, or else the sign-in page.

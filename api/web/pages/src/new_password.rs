@@ -15,10 +15,10 @@ use zeroize::Zeroizing;
 
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
-use crate::layout::PageLayout;
 use crate::i18n::Lang;
+use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
-use crate::{page, layout};
+use crate::{layout, page};
 
 /// The form fields, in display order.
 const NEW: &str = "password";
@@ -85,7 +85,11 @@ pub(crate) fn hint(lang: Lang, realm: &Realm) -> String {
 }
 
 /// Reads the new password from the form and validates it for this user.
-pub(crate) fn validate_form(visit: &PageRequest, user: &User, mut errors: FormErrors) -> Result<Zeroizing<String>, FormErrors> {
+pub(crate) fn validate_form(
+    visit: &PageRequest,
+    user: &User,
+    mut errors: FormErrors,
+) -> Result<Zeroizing<String>, FormErrors> {
     let lang = visit.lang;
     let form = &visit.call.form;
     let (new, again) = (form.get(NEW).unwrap_or_default(), form.get(AGAIN).unwrap_or_default());
@@ -129,7 +133,9 @@ fn policy_error_message(visit: &PageRequest, error: PasswordError) -> String {
         PasswordError::InvalidCharacter => lang.text("password-character"),
         PasswordError::TooCommon => lang.text("password-common"),
         PasswordError::BasedOnPersonalData => lang.text("password-personal"),
-        PasswordError::PatternMismatch => lang.with("password-pattern", "organisation", layout::organisation_name(&visit.call.realm)),
+        PasswordError::PatternMismatch => {
+            lang.with("password-pattern", "organisation", layout::organisation_name(&visit.call.realm))
+        }
         PasswordError::HashingFailed => lang.text("shell-busy"),
     }
 }

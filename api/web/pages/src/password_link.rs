@@ -16,7 +16,7 @@ use crate::form_errors::FormErrors;
 use crate::html::message_with_two_texts;
 use crate::new_password::PasswordPrompt;
 use crate::page_request::PageRequest;
-use crate::{language, login, emailed_link, new_password, page, layout};
+use crate::{emailed_link, language, layout, login, new_password, page};
 
 async fn render(
     visit: &PageRequest,
@@ -69,7 +69,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     };
     let (realm, user) = (&visit.call.realm.key, link.user.key.1);
     // Setting a temporary password in the meantime invalidates the link.
-    let temporary = visit.view(Freshness::Linearizable, |view| password::load_temporary_hash(view, realm, user)).await?;
+    let temporary =
+        visit.view(Freshness::Linearizable, |view| password::load_temporary_hash(view, realm, user)).await?;
     if let Some(temporary) = temporary
         && let Some(errors) = new_password::check_differs_from_temporary(&visit, temporary, &new).await?
     {

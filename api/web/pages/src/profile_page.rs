@@ -7,15 +7,15 @@ use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::Freshness;
-use woad_ui::menu::MenuSection;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::menu::MenuSection;
 
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
-use crate::input::FormInput;
-use crate::page;
-use crate::layout::PageLayout;
 use crate::i18n::Lang;
+use crate::input::FormInput;
+use crate::layout::PageLayout;
+use crate::page;
 use crate::page_request::{CsrfBinding, PageRequest};
 
 #[derive(Template)]
@@ -70,7 +70,8 @@ pub(crate) async fn render(
 ) -> Result<Response, PageError> {
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let shell = PageLayout { failed: status.is_client_error(), ..shell };
-    let template = ProfileFormPage { refusal: error, faults: errors, ..page.into_page(visit.lang, shell, binding.proof) };
+    let template =
+        ProfileFormPage { refusal: error, faults: errors, ..page.into_page(visit.lang, shell, binding.proof) };
     let mut response = page::render_redirecting(status, &template, redirects_to_client);
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
@@ -89,6 +90,7 @@ pub(crate) async fn render_for_account(
     let shell = PageLayout { failed: status.is_client_error(), ..shell };
     let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
     let user_id = Some(visitor.user_id().to_string());
-    let template = ProfileFormPage { refusal: error, faults: errors, by: user_id, ..page.into_page(visitor.lang(), shell, csrf) };
+    let template =
+        ProfileFormPage { refusal: error, faults: errors, by: user_id, ..page.into_page(visitor.lang(), shell, csrf) };
     Ok(page::render_console(status, &template))
 }

@@ -4,7 +4,7 @@ use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::user::{self, Provenance, User, UserPatch};
 use woad_identity::{Caller, UserId};
 
-use crate::testing::{PASSWORD, PageExt, Fixture, vo};
+use crate::testing::{Fixture, PASSWORD, PageExt, vo};
 
 const ALICE: UserId = UserId([1; 16]);
 
@@ -31,12 +31,20 @@ async fn newly_mandatory_fields_are_filled_in_before_returning_to_client() {
     let response = browser.sign_in(&format!("/login?continue={request}"), "alice", PASSWORD).await;
     assert_eq!((response.status, response.location()), (303, "/login/profile"));
     let page = browser.get("/login/profile").await;
-    assert!(page.contains_text("needs to know this of you") && page.contains_text("Institute") && !page.contains_text("Telephone"));
+    assert!(
+        page.contains_text("needs to know this of you")
+            && page.contains_text("Institute")
+            && !page.contains_text("Telephone")
+    );
     let filled = async |orcid: &str| {
         browser.open_and_submit("/login/profile", &[("affiliation", "<b>CERN"), ("attribute:orcid", orcid)]).await
     };
     let empty = filled("").await;
-    assert!(empty.status == 400 && empty.contains_text("Please fill this in.") && empty.field_value("affiliation") == "<b>CERN");
+    assert!(
+        empty.status == 400
+            && empty.contains_text("Please fill this in.")
+            && empty.field_value("affiliation") == "<b>CERN"
+    );
     let done = filled("0000-0002").await;
     assert_eq!((done.status, done.location()), (303, format!("/authorize?continue={request}").as_str()));
     assert_eq!((load_alice(&fixture).affiliation.as_str(), load_alice(&fixture).attributes.len()), ("<b>CERN", 1));
@@ -59,7 +67,9 @@ async fn user_can_edit_only_the_fields_the_realm_allows() {
     let row = load_alice(&fixture);
     assert_eq!((row.phones[0].value.as_str(), row.website.as_str()), ("2", ""));
     assert_eq!(row.name.unwrap().family, "Liddell");
-    assert!(change(&[("given_name", "A"), ("family_name", "L"), ("phone", "")]).await.contains_text("Please fill this in."));
+    assert!(
+        change(&[("given_name", "A"), ("family_name", "L"), ("phone", "")]).await.contains_text("Please fill this in.")
+    );
 
     set_profile_settings(&fixture, "", "none");
     let browser = fixture.signed_in("alice").await;
@@ -80,7 +90,10 @@ async fn form_does_not_overwrite_concurrent_changes() {
     let sent = [("nickname", ""), ("website", "https://alice.example/")];
     let done = browser.submit_form("/account/profile", &page, &sent).await;
     assert_eq!(done.status, 303, "she has changed another field: {}", done.text);
-    assert_eq!((load_alice(&fixture).nick_name.as_str(), load_alice(&fixture).website.as_str()), ("Al", "https://alice.example/"));
+    assert_eq!(
+        (load_alice(&fixture).nick_name.as_str(), load_alice(&fixture).website.as_str()),
+        ("Al", "https://alice.example/")
+    );
     let both = browser.submit_form("/account/profile", &page, &[("nickname", "Ali")]).await;
     assert!(both.status == 400 && both.contains_text("to “Al”") && both.field_value("nickname") == "Ali");
     let again = browser.submit_form("/account/profile", &both, &[("nickname", "Ali")]).await;

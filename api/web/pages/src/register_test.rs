@@ -7,7 +7,7 @@ use woad_identity::registration::RequestStatus;
 use woad_identity::user::{self, Authority};
 use woad_identity::{Caller, UserId};
 
-use crate::testing::{TestResponse, Browser, PASSWORD, PageExt, Fixture, queued_emails, vo};
+use crate::testing::{Browser, Fixture, PASSWORD, PageExt, TestResponse, queued_emails, vo};
 
 pub(crate) const MIRA: [(&str, &str); 5] = [
     ("given_name", "Mira"),
@@ -30,7 +30,12 @@ pub(crate) fn registration_fixture(settings: SettingsPatch) -> Fixture {
 }
 
 /// Fills in a form at human speed.
-pub(crate) async fn fill_slowly(fixture: &Fixture, browser: &Browser<'_>, path: &str, fields: &[(&str, &str)]) -> TestResponse {
+pub(crate) async fn fill_slowly(
+    fixture: &Fixture,
+    browser: &Browser<'_>,
+    path: &str,
+    fields: &[(&str, &str)],
+) -> TestResponse {
     let page = browser.get(path).await;
     assert_eq!(page.status, 200, "{}", page.text);
     fixture.advance_time(Duration::from_secs(20));
@@ -71,7 +76,8 @@ async fn user_registers_confirms_is_approved_and_signs_in() {
     assert!(alice.get(approved.location()).await.contains_text("Mira Vogt</bdi> has an account."));
 
     assert!(browser.get(&path).await.contains_text("You have an account"));
-    let chosen = browser.open_and_submit(&latest_emailed_link(&fixture), &[("password", PASSWORD), ("again", PASSWORD)]).await;
+    let chosen =
+        browser.open_and_submit(&latest_emailed_link(&fixture), &[("password", PASSWORD), ("again", PASSWORD)]).await;
     assert_eq!(chosen.location(), "/login?done=password&login_hint=mvogt");
     assert_eq!(browser.sign_in("/login", "mvogt", PASSWORD).await.location(), "/home");
 }
@@ -139,7 +145,9 @@ async fn form_from_suspected_bot_is_shown_again_once() {
         let again = browser.submit_form("/register", &page, &fields).await;
         assert_eq!(again.status, 400);
         assert!(
-            again.contains_text("send it once more") && again.field_value("given_name") == "Mira" && again.field_value("fax").is_empty()
+            again.contains_text("send it once more")
+                && again.field_value("given_name") == "Mira"
+                && again.field_value("fax").is_empty()
         );
         fixture.advance_time(Duration::from_secs(3));
         let sent = browser.submit_form("/register", &again, &MIRA).await;

@@ -7,8 +7,8 @@ use woad_identity::realm::SettingsPatch;
 use woad_identity::user::{self, Authority};
 use woad_identity::{Caller, GroupId, UserId, outbox};
 
-use crate::register_test::{checkbox_names, latest_emailed_link, fill_slowly, registration_fixture};
-use crate::testing::{PASSWORD, PageExt, Fixture, queued_emails, vo};
+use crate::register_test::{checkbox_names, fill_slowly, latest_emailed_link, registration_fixture};
+use crate::testing::{Fixture, PASSWORD, PageExt, queued_emails, vo};
 
 async fn submit_registration(fixture: &Fixture, name: &str) {
     let (email, user) = (format!("{name}@lab.example"), name.to_lowercase());
@@ -58,7 +58,8 @@ async fn bulk_decision_reports_each_outcome_and_decides_nothing_twice() {
 #[tokio::test]
 async fn lapsed_request_does_not_block_other_selected_requests() {
     let (team, system) = (GroupId([0xb1; 16]), Caller::system());
-    let fixture = registration_fixture(SettingsPatch { registration_groups: Some("team".into()), ..SettingsPatch::default() });
+    let fixture =
+        registration_fixture(SettingsPatch { registration_groups: Some("team".into()), ..SettingsPatch::default() });
     let new = NewGroup { id: team, name: "team".into(), ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &system));
     fixture.run_operation(|tx| group::add_manager(tx, &vo(), team, UserId([2; 16]), &system));
@@ -79,8 +80,14 @@ async fn lapsed_request_does_not_block_other_selected_requests() {
     fields.extend(chosen.iter().map(|name| (name.as_str(), "true")));
     let done = bob.post("/requests", &fields).await;
     let page = bob.get(done.location()).await;
-    assert!(page.contains_text("This has changed meanwhile") && page.contains_text("Ben Lund</bdi> has an account."), "{}", page.text);
-    assert!(page.contains_text("Ann Lund</bdi> has an account.") && page.contains_text("Nobody waits for your decision."));
+    assert!(
+        page.contains_text("This has changed meanwhile") && page.contains_text("Ben Lund</bdi> has an account."),
+        "{}",
+        page.text
+    );
+    assert!(
+        page.contains_text("Ann Lund</bdi> has an account.") && page.contains_text("Nobody waits for your decision.")
+    );
 }
 
 #[tokio::test]
@@ -90,7 +97,11 @@ async fn empty_selection_changes_nothing() {
     let alice = fixture.signed_in("alice").await;
     let csrf = alice.get("/requests").await.field_value("csrf");
     let response = alice.post("/requests", &[("csrf", &csrf), ("act", "approve")]).await;
-    assert!(response.status == 400 && response.contains_text("You have chosen nobody") && response.contains_text("Ann Lund"));
+    assert!(
+        response.status == 400
+            && response.contains_text("You have chosen nobody")
+            && response.contains_text("Ann Lund")
+    );
 }
 
 #[tokio::test]
@@ -116,9 +127,9 @@ async fn undelivered_email_is_shown_and_can_be_resent_to_corrected_address() {
     submit_registration(&fixture, "Ann").await;
     let first = latest_emailed_link(&fixture);
     let sender = outbox::SenderProcess { node: 1, process: 1 };
-    let waiting = fixture
-        .memory
-        .with_view(|view| outbox::list(view, outbox::MessageKind::Mail, &[outbox::MessageState::Waiting], 9, &Caller::system()));
+    let waiting = fixture.memory.with_view(|view| {
+        outbox::list(view, outbox::MessageKind::Mail, &[outbox::MessageState::Waiting], 9, &Caller::system())
+    });
     let at = waiting.unwrap().remove(0).key;
     let error = outbox::DeliveryOutcome::Rejected("550 no such mailbox".into());
     fixture.memory.run(|tx| outbox::record_outcome(tx, &at, &sender, false, &error)).unwrap();
@@ -149,6 +160,10 @@ async fn search_finds_a_name_on_any_page() {
     let alice = fixture.signed_in("alice").await;
     assert!(alice.get("/requests").await.text.contains("id=\"search\""));
     let found = alice.get("/requests?search=+n11").await;
-    assert!(found.contains_text("1 person who waits") && found.contains_text("N11 Lund") && !found.contains_text("N10 Lund"));
+    assert!(
+        found.contains_text("1 person who waits")
+            && found.contains_text("N11 Lund")
+            && !found.contains_text("N10 Lund")
+    );
     assert!(alice.get("/requests?search=zzz").await.contains_text("Nobody who waits has these words"));
 }

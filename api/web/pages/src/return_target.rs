@@ -1,7 +1,7 @@
 //! The destination that waits while a user signs in: an authorization request, a device's code, or one of our pages.
 
 use raft_store_core::{AbortError, Read, StoredRecord};
-use woad_identity::authorize::{self, AuthorizeContext, AuthorizationRequest, MAX_WAIT};
+use woad_identity::authorize::{self, AuthorizationRequest, AuthorizeContext, MAX_WAIT};
 use woad_identity::continuation::{self, ContinuationKind};
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
@@ -119,7 +119,11 @@ impl ReturnTarget {
     }
 
     /// Creates a continuation that returns to one of our pages after the sign-in page.
-    pub(crate) fn create_page_continuation(read: &impl Read, realm: &RealmId, address: &str) -> Result<String, AbortError> {
+    pub(crate) fn create_page_continuation(
+        read: &impl Read,
+        realm: &RealmId,
+        address: &str,
+    ) -> Result<String, AbortError> {
         continuation::sign(read, realm, ContinuationKind::ReturnPage, address.as_bytes())
     }
 

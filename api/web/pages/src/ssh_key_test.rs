@@ -5,7 +5,7 @@ use std::time::Duration;
 use woad_identity::UserId;
 use woad_identity::user::SshKey;
 
-use crate::testing::{Browser, PageExt, Fixture};
+use crate::testing::{Browser, Fixture, PageExt};
 
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p";
 const PAGE: &str = "/account/ssh-keys";
@@ -27,13 +27,21 @@ async fn key_removal_can_be_undone_minutes_later() {
     let page = alice.get(added.location()).await;
     let [key] = stored_keys(&fixture).try_into().unwrap();
     let fingerprint = format!("SHA256:{}", key.fingerprint);
-    assert!(page.contains_text(&format!("The SSH key {fingerprint} is added.")) && page.contains_text("alice@laptop"), "{}", page.text);
+    assert!(
+        page.contains_text(&format!("The SSH key {fingerprint} is added.")) && page.contains_text("alice@laptop"),
+        "{}",
+        page.text
+    );
 
     let removed = alice.submit_form_to("/account", &page, "/account/ssh-keys/remove", &[]).await;
     assert!(stored_keys(&fixture).is_empty());
     fixture.advance_time(Duration::from_secs(5 * 60));
     let page = alice.get(removed.location()).await;
-    assert!(page.contains_text(&format!("The SSH key {fingerprint} is removed.")) && page.contains_text("Undo"), "{}", page.text);
+    assert!(
+        page.contains_text(&format!("The SSH key {fingerprint} is removed.")) && page.contains_text("Undo"),
+        "{}",
+        page.text
+    );
     assert_eq!(alice.submit_form("/account", &page, &[]).await.status, 303);
     let [back] = stored_keys(&fixture).try_into().unwrap();
     assert_eq!((back.value, back.label, back.primary), (key.value, key.label, true));
@@ -60,5 +68,9 @@ async fn key_belongs_to_one_user_and_its_owner_is_not_revealed() {
     let fixture = Fixture::new();
     add_key(&fixture.signed_in("alice").await, KEY).await;
     let rejected = add_key(&fixture.signed_in("bob").await, KEY).await;
-    assert!(rejected.status == 400 && rejected.contains_text("This key cannot be added") && !rejected.contains_text("alice"));
+    assert!(
+        rejected.status == 400
+            && rejected.contains_text("This key cannot be added")
+            && !rejected.contains_text("alice")
+    );
 }

@@ -5,7 +5,7 @@ use woad_identity::client::ClientPatch;
 use woad_identity::link::LinkKind;
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 
-use crate::testing::{FORM_CONTENT_TYPE, PASSWORD, PageExt, Fixture, vo};
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, PASSWORD, PageExt, vo};
 
 const PAYLOADS: [&str; 12] = [
     "<script>alert(1)</script>",
@@ -60,7 +60,10 @@ async fn input_is_never_reflected_as_markup() {
             }
             for header in ["accept-language", "user-agent", "origin"] {
                 if payload.is_ascii() {
-                    assert_harmless(&browser.send("GET", "/login?done=logout", &[(header, payload)], "").await, payload);
+                    assert_harmless(
+                        &browser.send("GET", "/login?done=logout", &[(header, payload)], "").await,
+                        payload,
+                    );
                 }
             }
             let login = [("username", payload), ("password", payload), ("continue", payload), ("csrf", payload)];
@@ -71,7 +74,10 @@ async fn input_is_never_reflected_as_markup() {
             );
         }
         let browser = fixture.browser();
-        assert_harmless(&browser.open_and_submit("/login", &[("username", payload), ("password", payload)]).await, payload);
+        assert_harmless(
+            &browser.open_and_submit("/login", &[("username", payload), ("password", payload)]).await,
+            payload,
+        );
         let names = ["session", "client", "current", "password", "again", "scope", "remember", "continue", "username"];
         let fields: Vec<_> = names.iter().map(|name| (*name, payload)).chain([("csrf", csrf.as_str())]).collect();
         for path in ["/account/sessions/end", "/account/approvals/remove", "/account/password", "/consent"] {
@@ -170,7 +176,9 @@ async fn invalid_requests_get_html_error_pages() {
 async fn error_pages_use_the_users_language_and_show_a_reference() {
     let fixture = Fixture::new();
     let response = fixture.browser().send("GET", "/link/x", &[("accept-language", "de-DE,de;q=0.9")], "").await;
-    assert!(response.contains_text("Dieser Link funktioniert nicht mehr") && response.text.contains("<html lang=\"de\""));
+    assert!(
+        response.contains_text("Dieser Link funktioniert nicht mehr") && response.text.contains("<html lang=\"de\"")
+    );
     let reference = response.headers["x-request-id"].to_str().unwrap();
     let end = &reference[reference.len() - 8..];
     assert!(response.text.contains(&format!("Kennung: <code>{end}</code>")), "{reference} in {}", response.text);

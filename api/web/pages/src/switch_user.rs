@@ -15,6 +15,9 @@ pub(crate) struct SwitchUserForm {
 
 impl SwitchUserForm {
     pub(crate) fn new(lang: Lang, session: &LiveSession, continuation: String) -> Self {
-        Self { signed_in: message_with_text(lang, "consent-signed-in", "user", &session.user().row.user_name), continuation }
+        Self {
+            signed_in: message_with_text(lang, "consent-signed-in", "user", &session.user().row.user_name),
+            continuation,
+        }
     }
 }

@@ -8,12 +8,12 @@ use std::time::Duration;
 use prometheus::Registry;
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
-use raft_store_core::{StoreResponse, Freshness, StoreRequest, Store, StoreError};
+use raft_store_core::{Freshness, Store, StoreError, StoreRequest, StoreResponse};
 use woad_http::{Metrics, Services};
 use woad_identity::link::LinkKind;
 use woad_identity::{Caller, UserId, password};
 
-use crate::testing::{Browser, PASSWORD, PageExt, Fixture, is_login_redirect, password_hash, vo};
+use crate::testing::{Browser, Fixture, PASSWORD, PageExt, is_login_redirect, password_hash, vo};
 
 const PAGE: &str = "/login/password";
 const SIGN_IN_COOKIE: &str = "__Host-woad-sign-in";
@@ -74,7 +74,8 @@ async fn choosing_a_password_requires_pending_sign_in_and_csrf_token() {
     let csrf = stranger.get("/login").await.field_value("csrf");
     for token in ["", "x", "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"] {
         stranger.jar.borrow_mut().insert(SIGN_IN_COOKIE.to_owned(), token.to_owned());
-        let response = stranger.post(PAGE, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD), ("csrf", &csrf)]).await;
+        let response =
+            stranger.post(PAGE, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD), ("csrf", &csrf)]).await;
         assert_eq!(response.status, 400, "{token}");
     }
     let browser = fixture.browser();
@@ -125,7 +126,11 @@ struct LeaderLossBackend {
 }
 
 impl Backend for LeaderLossBackend {
-    fn transact<'a>(&'a self, cx: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+    fn transact<'a>(
+        &'a self,
+        cx: &'a StoreRequest,
+        f: &'a mut TxFn<'_>,
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         if self.remaining_successes.fetch_sub(1, Ordering::Relaxed) == 0 {
             return Box::pin(ready(Err(StoreError::Unavailable { retry_after: Duration::from_secs(1) })));
         }
@@ -147,7 +152,10 @@ async fn if_session_creation_fails_user_signs_in_with_new_password_and_continues
     let mut fixture = fixture_with_temporary_password();
     let request = fixture.continuation("rp", &[]);
     // Three transactions precede the session's: the attempt, the pending sign-in and the new password.
-    let store = Store::new(Arc::new(LeaderLossBackend { memory: fixture.memory.clone(), remaining_successes: AtomicU32::new(3) }));
+    let store = Store::new(Arc::new(LeaderLossBackend {
+        memory: fixture.memory.clone(),
+        remaining_successes: AtomicU32::new(3),
+    }));
     let services = Services::new(store, Metrics::register(&Registry::new()).unwrap());
     fixture.router = crate::router(services.with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
     let browser = fixture.browser();

@@ -8,11 +8,11 @@ use std::time::Duration;
 use axum::Router;
 use prometheus::Registry;
 use raft_store_core::{AbortError, StoredRecord, View};
-use woad_http::{RejectionResponder, ErrorFormat, middleware};
+use woad_http::{ErrorFormat, RejectionResponder, middleware};
 use woad_http::{Metrics, Services};
 use woad_identity::audience::Audience;
 use woad_identity::authorize::AuthorizationRequest;
-use woad_identity::client::{self, AuthMethod, ClientPatch, NewClient, PresentedCredentials, ClientProof};
+use woad_identity::client::{self, AuthMethod, ClientPatch, ClientProof, NewClient, PresentedCredentials};
 use woad_identity::code::{self, PresentedCode};
 use woad_identity::continuation::{self, ContinuationKind};
 use woad_identity::link::{self, LinkKind};
@@ -20,7 +20,7 @@ use woad_identity::opaque::OpaqueToken;
 use woad_identity::password::{self, HashParams, PasswordHash};
 use woad_identity::realm::{self, RealmPatch};
 use woad_identity::{Caller, ClientId, UserId, outbox, refresh};
-pub(crate) use woad_test_realm::{TestResponse, Browser, FORM_CONTENT_TYPE, PageExt, encode_form, vo};
+pub(crate) use woad_test_realm::{Browser, FORM_CONTENT_TYPE, PageExt, TestResponse, encode_form, vo};
 use woad_test_realm::{TestRealm, client_secret};
 
 pub(crate) const PASSWORD: &str = "correct horse battery";
@@ -48,7 +48,10 @@ pub(crate) fn queued_emails(fixture: &Fixture) -> Vec<(String, String)> {
     let system = Caller::system();
     let text = |view: &View<'_>| {
         let queued = outbox::list(view, outbox::MessageKind::Mail, &[outbox::MessageState::Waiting], 99, &system)?;
-        let to_entry = |stored: &StoredRecord<outbox::Outbox>| match outbox::load_entry(view, &stored.key, &system)?.unwrap().content {
+        let to_entry = |stored: &StoredRecord<outbox::Outbox>| match outbox::load_entry(view, &stored.key, &system)?
+            .unwrap()
+            .content
+        {
             Some(outbox::MessageContent::Email(email)) => Ok((email.to, email.text)),
             other => panic!("no mail: {other:?}"),
         };
@@ -82,7 +85,8 @@ impl Fixture {
         let registry = Registry::new();
         let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
         let services = customise(services.with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
-        let (responses, metrics) = (RejectionResponder::from(ErrorFormat::OAuth).with_pages(services.clone()), services.metrics.clone());
+        let (responses, metrics) =
+            (RejectionResponder::from(ErrorFormat::OAuth).with_pages(services.clone()), services.metrics.clone());
         // Registrations, invitations and group requests are approved in the console.
         let console = woad_console::routes().into_router(services.clone());
         let router = middleware::wrap(crate::routes().into_router(services).merge(console), responses, metrics);
@@ -127,18 +131,24 @@ impl Fixture {
             ("code_challenge", CHALLENGE),
             ("code_challenge_method", "S256"),
         ];
-        for (name, value) in base.iter().filter(|(name, _)| !overrides.iter().any(|(key, _)| key == name)).chain(overrides) {
+        for (name, value) in
+            base.iter().filter(|(name, _)| !overrides.iter().any(|(key, _)| key == name)).chain(overrides)
+        {
             parameters.push(((*name).to_owned(), (*value).to_owned()));
         }
         let parsed = AuthorizationRequest::parse(&parameters).unwrap();
         let payload = parsed.request.to_bytes();
-        self.memory.with_view(|view| continuation::sign(view, &vo(), ContinuationKind::Authorization, &payload)).unwrap()
+        self.memory
+            .with_view(|view| continuation::sign(view, &vo(), ContinuationKind::Authorization, &payload))
+            .unwrap()
     }
 
     pub(crate) fn create_link(&self, user: u8, kind: LinkKind) -> String {
         let token = OpaqueToken::from_random(&[user; 32]);
         let token_and_lifetime = (token.hash(), Duration::from_secs(600));
-        self.run_operation(|tx| link::create(tx, &vo(), UserId([user; 16]), kind, token_and_lifetime, &Caller::system()));
+        self.run_operation(|tx| {
+            link::create(tx, &vo(), UserId([user; 16]), kind, token_and_lifetime, &Caller::system())
+        });
         format!("/link/{}", token.reveal())
     }
 

@@ -8,7 +8,7 @@ use prometheus::Registry;
 use raft_store_core::{AttemptId, StoreError};
 use woad_http::{Metrics, PasswordPool, Services};
 
-use crate::testing::{PASSWORD, PageExt, Fixture};
+use crate::testing::{Fixture, PASSWORD, PageExt};
 
 #[tokio::test]
 async fn without_quorum_sign_in_fails_with_an_explanation() {
@@ -19,7 +19,8 @@ async fn without_quorum_sign_in_fails_with_an_explanation() {
         (StoreError::Unavailable { retry_after: retry }, "Not possible right now"),
         (StoreError::OutcomeUnknown { attempt: AttemptId([0; 16]) }, "The outcome is not known"),
     ] {
-        let services = Services::new(fixture.isolated_store(false, error), Metrics::register(&Registry::new()).unwrap());
+        let services =
+            Services::new(fixture.isolated_store(false, error), Metrics::register(&Registry::new()).unwrap());
         fixture.router = crate::router(services.with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
         let browser = fixture.browser();
         let response = browser.sign_in("/login", "alice", PASSWORD).await;
@@ -38,7 +39,11 @@ async fn without_quorum_sign_in_fails_with_an_explanation() {
         {
             let response = browser.get(&path).await;
             assert_eq!(response.status, 503, "{path}");
-            assert!(response.elements().iter().any(|element| element.get("href") == Some(&path)), "{path}: {}", response.text);
+            assert!(
+                response.elements().iter().any(|element| element.get("href") == Some(&path)),
+                "{path}: {}",
+                response.text
+            );
         }
     }
 }
@@ -49,7 +54,8 @@ async fn sign_ins_beyond_the_hashing_pool_capacity_are_rejected() {
     let metrics = Metrics::register(&Registry::new()).unwrap();
     let pool = PasswordPool::new(NonZeroUsize::MIN, 0, metrics.clone());
     let services = Services::new(fixture.store(), metrics);
-    fixture.router = crate::router(services.with_passwords(pool).with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
+    fixture.router =
+        crate::router(services.with_passwords(pool).with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
     // More tries than a username is allowed without throttling: a password that was never checked is not a failed
     // attempt.
     for _ in 0..8 {

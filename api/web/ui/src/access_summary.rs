@@ -10,8 +10,8 @@ use woad_identity::scope::{Scope, ScopeList, parse_single_claim};
 use woad_identity::token::JwtProfile;
 
 use crate::html::{escape_text, message_with_html};
-use crate::scopes::{self, CustomScopeDescriptions};
 use crate::i18n::Lang;
+use crate::scopes::{self, CustomScopeDescriptions};
 
 /// The summary of a client's access, for `templates/access.html`.
 pub struct AccessSummary {
@@ -71,7 +71,13 @@ impl AccessSummary {
     ///
     /// # Errors
     /// When the store is unavailable.
-    pub fn for_client(lang: Lang, custom: &CustomScopeDescriptions, realm: &Realm, client: &Client, scopes: &ScopeList) -> Result<Self, AbortError> {
+    pub fn for_client(
+        lang: Lang,
+        custom: &CustomScopeDescriptions,
+        realm: &Realm,
+        client: &Client,
+        scopes: &ScopeList,
+    ) -> Result<Self, AbortError> {
         let profile = JwtProfile::choose(&client.scopes()?, realm.default_profile()?);
         Ok(Self::new(lang, custom, scopes, profile))
     }
@@ -91,17 +97,27 @@ fn split_scope(scope: &str) -> (&str, &str) {
     (name, path.trim_start_matches(':'))
 }
 
-fn describe_disclosures(lang: Lang, custom: &CustomScopeDescriptions, scopes: &ScopeList, profile: JwtProfile) -> Option<String> {
+fn describe_disclosures(
+    lang: Lang,
+    custom: &CustomScopeDescriptions,
+    scopes: &ScopeList,
+    profile: JwtProfile,
+) -> Option<String> {
     let requested = |name: &str| {
         let mut all = scopes.iter().map(Scope::as_str);
         all.any(|scope| split_scope(scope).0 == name && !custom.has_description(scope))
     };
     // Tokens of these profiles include groups even if they were not requested.
     let groups = profile == JwtProfile::Kc || profile == JwtProfile::Iam && scopes.has("profile");
-    let items = DISCLOSING_SCOPES.iter().filter(|(name, message)| requested(name) || groups && *message == GROUPS_MESSAGE);
+    let items =
+        DISCLOSING_SCOPES.iter().filter(|(name, message)| requested(name) || groups && *message == GROUPS_MESSAGE);
     let mut items: Vec<&str> = items.map(|(_, message)| *message).collect();
     let single = scopes.iter().filter(|scope| !custom.has_description(scope.as_str()));
-    items.extend(single.filter_map(|scope| parse_single_claim(scope.as_str())).map(|(claim, _)| scopes::claim_message_key(claim)));
+    items.extend(
+        single
+            .filter_map(|scope| parse_single_claim(scope.as_str()))
+            .map(|(claim, _)| scopes::claim_message_key(claim)),
+    );
     let mut seen = BTreeSet::new();
     items.retain(|item| seen.insert(*item));
     if items.is_empty() {
@@ -156,8 +172,10 @@ mod tests {
     use super::*;
 
     fn summarise(lang: Lang, scopes: &str, profile: JwtProfile) -> Vec<String> {
-        let summary = AccessSummary::new(lang, &CustomScopeDescriptions::default(), &ScopeList::parse(scopes).unwrap(), profile);
-        let scope_groups = summary.rights.into_iter().map(|group| if group.acts { group.words.0 + "!" } else { group.words.0 });
+        let summary =
+            AccessSummary::new(lang, &CustomScopeDescriptions::default(), &ScopeList::parse(scopes).unwrap(), profile);
+        let scope_groups =
+            summary.rights.into_iter().map(|group| if group.acts { group.words.0 + "!" } else { group.words.0 });
         summary.learns.into_iter().chain(scope_groups).collect()
     }
 

@@ -1,7 +1,7 @@
 //! Requests for static files, which are the same in every realm.
 
 use http::{HeaderMap, Uri};
-use woad_http::{IncomingRequest, Rejection, RouteRequirement, RequirementKind};
+use woad_http::{IncomingRequest, Rejection, RequirementKind, RouteRequirement};
 
 /// An unauthenticated request for a stylesheet or an icon. The host does not have to belong to a realm, so that the
 /// error page for an unknown host is styled like the others.

@@ -10,12 +10,12 @@ use woad_identity::session::{self, LiveSession};
 use woad_identity::{Caller, RealmId, UserId};
 
 use crate::error::PageError;
-use crate::menu::{Menu, MenuSection};
 use crate::flash::FlashMessage;
-use crate::layout::PageLayout;
 use crate::i18n::Lang;
+use crate::layout::PageLayout;
+use crate::menu::{Menu, MenuSection};
 use crate::page_request::PageRequest;
-use crate::{urls, login_redirect, preserved_form, language, page};
+use crate::{language, login_redirect, page, preserved_form, urls};
 
 /// The query parameter that carries an [`FlashMessage`].
 const OUTCOME_PARAM: &str = "told";
@@ -64,7 +64,9 @@ impl AuthenticatedRequest {
         let is_own_form = visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await?;
         let is_same_origin = visit.call.is_same_origin();
         match session {
-            Some(session) if is_own_form || (is_same_origin && visit.call.form.has(preserved_form::PRESERVED_FIELD)) => {
+            Some(session)
+                if is_own_form || (is_same_origin && visit.call.form.has(preserved_form::PRESERVED_FIELD)) =>
+            {
                 Ok(Self::new(visit, session).discard_foreign_input())
             }
             _ if is_same_origin => Err(PageError::from_response(preserved_form::render(&visit).await?)),
@@ -79,8 +81,11 @@ impl AuthenticatedRequest {
     /// Discards preserved form input that a different user entered.
     fn discard_foreign_input(mut self) -> Self {
         let form = &self.page.call.form;
-        if form.has(preserved_form::PRESERVED_FIELD) && form.get(preserved_form::SUBMITTER_FIELD).is_some_and(|by| by != self.user_id().to_string()) {
-            self.page.call.form = Form::from_pairs_unchecked(vec![(preserved_form::PRESERVED_FIELD.to_owned(), "true".to_owned())]);
+        if form.has(preserved_form::PRESERVED_FIELD)
+            && form.get(preserved_form::SUBMITTER_FIELD).is_some_and(|by| by != self.user_id().to_string())
+        {
+            self.page.call.form =
+                Form::from_pairs_unchecked(vec![(preserved_form::PRESERVED_FIELD.to_owned(), "true".to_owned())]);
         }
         self
     }
@@ -132,7 +137,10 @@ impl AuthenticatedRequest {
     ///
     /// # Errors
     /// The error page for a denied permission or an unavailable store.
-    pub async fn read<A: Send>(&self, f: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send) -> Result<A, PageError> {
+    pub async fn read<A: Send>(
+        &self,
+        f: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
+    ) -> Result<A, PageError> {
         self.page.view(Freshness::Linearizable, f).await
     }
 
@@ -171,7 +179,11 @@ impl AuthenticatedRequest {
     ///
     /// # Errors
     /// When the permission is denied, or storage fails.
-    pub fn authorize_read<'a, R: Read>(&'a self, read: &'a R, permission: Permission) -> Result<ReadAccess<'a, R>, AbortError> {
+    pub fn authorize_read<'a, R: Read>(
+        &'a self,
+        read: &'a R,
+        permission: Permission,
+    ) -> Result<ReadAccess<'a, R>, AbortError> {
         access::authorize_read(read, self.realm(), &self.caller, permission)
     }
 

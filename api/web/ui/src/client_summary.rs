@@ -11,8 +11,8 @@ use woad_identity::{ClientId, RealmId};
 
 use crate::access_summary::AccessSummary;
 use crate::html::message_with_text;
-use crate::scopes::{self, CustomScopeDescriptions, ScopeLine};
 use crate::i18n::Lang;
+use crate::scopes::{self, CustomScopeDescriptions, ScopeLine};
 
 /// The description of a client, for `templates/access.html`.
 pub struct ClientSummary {
@@ -51,7 +51,8 @@ impl ClientSummary {
             access: AccessSummary::for_client(lang, custom, realm, &client.row, scopes)?,
             scopes: scopes.iter().map(|scope| scopes::describe(lang, custom, scope.as_str())).collect(),
             links: list_links(lang, &client.row),
-            contacts: (!contacts.is_empty()).then(|| message_with_text(lang, "consent-contacts", "contacts", &contacts)),
+            contacts: (!contacts.is_empty())
+                .then(|| message_with_text(lang, "consent-contacts", "contacts", &contacts)),
         })
     }
 }

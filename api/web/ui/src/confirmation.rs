@@ -6,13 +6,13 @@ use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 
+use crate::authenticated_request::AuthenticatedRequest;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::input::FormInput;
+use crate::layout::PageLayout;
 use crate::menu::MenuSection;
 use crate::page;
-use crate::layout::PageLayout;
-use crate::authenticated_request::AuthenticatedRequest;
 
 /// The form field that records what the user confirmed.
 const CONFIRMATION_FIELD: &str = "sure";
@@ -56,7 +56,11 @@ impl AuthenticatedRequest {
     ///
     /// # Errors
     /// When the store is unavailable.
-    pub async fn render_confirmation(&self, section: MenuSection, question: ConfirmationPrompt) -> Result<Response, PageError> {
+    pub async fn render_confirmation(
+        &self,
+        section: MenuSection,
+        question: ConfirmationPrompt,
+    ) -> Result<Response, PageError> {
         let shell = self.read(|view| self.shell(view, section)).await?;
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let (failed, by) = (!question.faults.is_empty(), self.user_id().to_string());

@@ -1,6 +1,6 @@
 //! The delivery status of an email, for users who are waiting for its effect.
 
-use woad_identity::outbox::{OutboxMessage, MessageState};
+use woad_identity::outbox::{MessageState, OutboxMessage};
 
 use crate::i18n::Lang;
 
@@ -19,7 +19,9 @@ pub fn describe_problem(lang: Lang, email: &OutboxMessage) -> Option<String> {
         Ok(MessageState::Waiting) if !email.answer.is_empty() => "mail-late",
         Ok(MessageState::InDoubt) => "mail-in-doubt",
         Ok(MessageState::Dropped) => return Some(lang.text("mail-dropped")),
-        Ok(MessageState::Waiting | MessageState::UnderWay | MessageState::Sent | MessageState::Replaced) | Err(_) => return None,
+        Ok(MessageState::Waiting | MessageState::UnderWay | MessageState::Sent | MessageState::Replaced) | Err(_) => {
+            return None;
+        }
     };
     Some(lang.with(key, "answer", email.answer.as_str()))
 }

@@ -9,9 +9,9 @@ use woad_http::HttpRequestError;
 use woad_http::page::{ErrorPage, PageCall, PageErrorKind, PageRenderer, render_error_page};
 use woad_identity::authorize::FormPostResponse;
 
-use crate::time_format::format_duration;
-use crate::layout::PageLayout;
 use crate::i18n::Lang;
+use crate::layout::PageLayout;
+use crate::time_format::format_duration;
 use crate::{form_post, locale, page};
 
 /// The number of characters of a reference that users see.
@@ -38,9 +38,9 @@ impl PageRenderer for DefaultPageRenderer {
         let lang = choose_language(page);
         let key = format!("error-{}", page.kind.name());
         let detail = match page.kind {
-            PageErrorKind::Rejected(HttpRequestError::NotFound | HttpRequestError::Internal | HttpRequestError::Misdirected) => {
-                None
-            }
+            PageErrorKind::Rejected(
+                HttpRequestError::NotFound | HttpRequestError::Internal | HttpRequestError::Misdirected,
+            ) => None,
             PageErrorKind::Rejected(rejection) => Some(rejection.to_string()),
             _ => None,
         };
@@ -69,19 +69,22 @@ fn shorten_reference(reference: &str) -> &str {
 /// Chooses the page's link: the same URL if a retry may succeed shortly, the password reset page if the user's link no
 /// longer works, and otherwise their account.
 fn build_next_link(lang: Lang, page: &ErrorPage) -> Option<(String, String)> {
-    let is_password_link =
-        page.kind == PageErrorKind::InvalidLink && page.retry_url.as_ref().is_some_and(|path| path.starts_with("/link/"));
+    let is_password_link = page.kind == PageErrorKind::InvalidLink
+        && page.retry_url.as_ref().is_some_and(|path| path.starts_with("/link/"));
     if is_password_link && page.realm.as_ref().is_some_and(|realm| forgotten_password::is_available(&realm.row)) {
         return Some(("/forgotten".to_owned(), lang.text("forgotten-again")));
     }
-    let is_transient = matches!(page.kind, PageErrorKind::Unavailable | PageErrorKind::UnknownOutcome | PageErrorKind::Throttled);
+    let is_transient =
+        matches!(page.kind, PageErrorKind::Unavailable | PageErrorKind::UnknownOutcome | PageErrorKind::Throttled);
     let retry_link = page.retry_url.clone().filter(|_| is_transient).map(|url| (url, lang.text("error-again")));
     retry_link.or_else(|| page.realm.as_ref().map(|_| ("/account".to_owned(), lang.text("error-home"))))
 }
 
 fn error_message(lang: Lang, page: &ErrorPage) -> String {
     match (page.kind, page.retry_after) {
-        (PageErrorKind::Throttled, Some(seconds)) => lang.with("error-throttled-wait", "span", format_duration(lang, seconds)),
+        (PageErrorKind::Throttled, Some(seconds)) => {
+            lang.with("error-throttled-wait", "span", format_duration(lang, seconds))
+        }
         (error, _) => lang.text(&format!("error-{}", error.name())),
     }
 }
@@ -145,6 +148,9 @@ mod tests {
             retry_url: None,
         };
         assert_eq!(error_message(Lang::En, &page), "Please wait a little and try again.");
-        assert_eq!(error_message(Lang::De, &page.with_retry_after(8)), "Bitte versuchen Sie es in 8 Sekunden noch einmal.");
+        assert_eq!(
+            error_message(Lang::De, &page.with_retry_after(8)),
+            "Bitte versuchen Sie es in 8 Sekunden noch einmal."
+        );
     }
 }

@@ -53,7 +53,8 @@ mod tests {
 
     #[test]
     fn form_updates_only_edited_fields() {
-        let change = |form: &str, stored: &str| FieldChange::from_form(&Form::parse(form.as_bytes()).unwrap(), "name", stored);
+        let change =
+            |form: &str, stored: &str| FieldChange::from_form(&Form::parse(form.as_bytes()).unwrap(), "name", stored);
         assert_eq!(change("name=a&was-name=a", "b"), FieldChange::Unchanged);
         assert_eq!(change("name=b&was-name=a", "a"), FieldChange::Updated("b".to_owned()));
         assert_eq!(change("name=&was-name=a", "a"), FieldChange::Updated(String::new()));

@@ -71,7 +71,12 @@ impl FlashMessage {
 
     /// Decodes what [`encode`](Self::encode) produced for this user. Returns `None` if it is invalid, has expired, or is
     /// for another user.
-    pub(crate) fn decode(read: &impl Read, realm: &RealmId, user_id: UserId, text: &str) -> Result<Option<Self>, AbortError> {
+    pub(crate) fn decode(
+        read: &impl Read,
+        realm: &RealmId,
+        user_id: UserId,
+        text: &str,
+    ) -> Result<Option<Self>, AbortError> {
         let opened = continuation::verify(read, realm, ContinuationKind::ActionOutcome, text, LIFETIME)?;
         let payload = opened.and_then(|opened| serde_json::from_slice::<(String, Self)>(&opened.payload).ok());
         Ok(payload.filter(|(recipient, _)| *recipient == user_id.to_string()).map(|(_, flash_message)| flash_message))

@@ -42,7 +42,8 @@ pub fn internal_link(href: &str, label: &str) -> Safe<String> {
 /// Renders a link to another site or an email address. A site opens in a new tab, so that form input is not lost.
 #[must_use]
 pub fn external_link(href: &str, label: &str) -> Safe<String> {
-    let target_attributes = if href.starts_with("mailto:") { "" } else { " target=\"_blank\" rel=\"noopener noreferrer\"" };
+    let target_attributes =
+        if href.starts_with("mailto:") { "" } else { " target=\"_blank\" rel=\"noopener noreferrer\"" };
     Safe(format!("<a href=\"{}\"{target_attributes}>{}</a>", escape_text(href), isolate(label)))
 }
 
@@ -63,7 +64,12 @@ pub fn message_with_link(lang: Lang, key: &str, name: &'static str, href: &str, 
 
 /// Renders a message with two user-supplied text arguments.
 #[must_use]
-pub fn message_with_two_texts(lang: Lang, key: &str, first: (&'static str, &str), second: (&'static str, &str)) -> Safe<String> {
+pub fn message_with_two_texts(
+    lang: Lang,
+    key: &str,
+    first: (&'static str, &str),
+    second: (&'static str, &str),
+) -> Safe<String> {
     message_with_html(lang, key, &[first, second].map(|(name, value)| (name, isolate(value))))
 }
 

@@ -81,7 +81,12 @@ impl FormInput {
     /// Creates an optional field that shows a stored value.
     #[must_use]
     pub fn from_stored(id: &str, label: String, value: &str) -> Self {
-        Self { value: value.to_owned(), was: Some(value.to_owned()), required: false, ..Self::single_line(id, label, "off") }
+        Self {
+            value: value.to_owned(),
+            was: Some(value.to_owned()),
+            required: false,
+            ..Self::single_line(id, label, "off")
+        }
     }
 
     /// Replaces the value with the user's input, if the form was submitted.

@@ -5,11 +5,11 @@ use woad_http::page::PageCall;
 use woad_identity::organisation::Organisations;
 use woad_identity::realm::{self, Realms};
 
+use crate::flash::FlashMessage;
+use crate::i18n::Lang;
 use crate::language::{self, LanguageLink};
 use crate::menu::Menu;
-use crate::flash::FlashMessage;
 use crate::support;
-use crate::i18n::Lang;
 
 /// The layout data of a page.
 #[derive(Clone, Debug)]

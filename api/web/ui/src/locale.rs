@@ -14,7 +14,8 @@ const MAX_RANGES: usize = 16;
 pub fn negotiate(headers: &HeaderMap, ui_locales: Option<&str>) -> Lang {
     let chosen = cookie::LANGUAGE.get(headers).and_then(parse_language_range);
     let requested = || ui_locales.unwrap_or_default().split(' ').take(MAX_RANGES).find_map(parse_language_range);
-    let accepted = || headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok()).and_then(parse_accept_language);
+    let accepted =
+        || headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok()).and_then(parse_accept_language);
     chosen.or_else(requested).or_else(accepted).unwrap_or(Lang::En)
 }
 

@@ -16,7 +16,9 @@ use crate::{language, page};
 /// When the store is unavailable.
 pub async fn create_continuation(request: &PageRequest, url: &str) -> Result<String, PageError> {
     let realm = &request.call.realm.key;
-    request.view(Freshness::Local, |view| continuation::sign(view, realm, ContinuationKind::ReturnPage, url.as_bytes())).await
+    request
+        .view(Freshness::Local, |view| continuation::sign(view, realm, ContinuationKind::ReturnPage, url.as_bytes()))
+        .await
 }
 
 /// Returns the browser's session. A user who has none, or whose privileges need a second factor, is redirected and

@@ -149,12 +149,19 @@ impl Menu {
         (session, caller): (&LiveSession, &Caller),
         current: Option<MenuSection>,
     ) -> Result<Self, AbortError> {
-        let permissions: Vec<Permission> = MenuSection::ADMIN.iter().flat_map(|section| section.permissions()).copied().collect();
+        let permissions: Vec<Permission> =
+            MenuSection::ADMIN.iter().flat_map(|section| section.permissions()).copied().collect();
         let granted = access::check_permissions(read, realm, caller, &permissions)?;
-        let is_granted = |permission: &Permission| permissions.iter().zip(&granted).any(|(known, granted)| known == permission && *granted);
-        let entry =
-            |section: MenuSection| MenuEntry { href: section.href(), words: lang.text(section.message_key()), here: current == Some(section) };
-        let admin: Vec<MenuSection> = MenuSection::ADMIN.into_iter().filter(|section| section.permissions().iter().any(is_granted)).collect();
+        let is_granted = |permission: &Permission| {
+            permissions.iter().zip(&granted).any(|(known, granted)| known == permission && *granted)
+        };
+        let entry = |section: MenuSection| MenuEntry {
+            href: section.href(),
+            words: lang.text(section.message_key()),
+            here: current == Some(section),
+        };
+        let admin: Vec<MenuSection> =
+            MenuSection::ADMIN.into_iter().filter(|section| section.permissions().iter().any(is_granted)).collect();
         Ok(Self {
             user_name: session.user().row.user_name.clone(),
             csrf: csrf::issue_token(read, realm, session.hash())?,

@@ -7,8 +7,8 @@ use http::StatusCode;
 use raft_store_core::Freshness;
 
 use crate::error::PageError;
-use crate::page;
 use crate::layout::PageLayout;
+use crate::page;
 use crate::page_request::PageRequest;
 
 /// The content of a message page.

@@ -23,12 +23,20 @@ pub fn render(status: StatusCode, template: &impl Template) -> Response {
 
 /// Renders a page whose form redirects to a client if `redirects_to_client` is set.
 pub fn render_redirecting(status: StatusCode, template: &impl Template, redirects_to_client: bool) -> Response {
-    render_with_policy(status, template, if redirects_to_client { csp::REDIRECTING_FORMS } else { csp::SAME_ORIGIN_FORMS })
+    render_with_policy(
+        status,
+        template,
+        if redirects_to_client { csp::REDIRECTING_FORMS } else { csp::SAME_ORIGIN_FORMS },
+    )
 }
 
 /// Like [`render_redirecting`], for a page that runs a script: to register or use passkeys, or to post a response.
 pub fn render_with_script(status: StatusCode, template: &impl Template, redirects_to_client: bool) -> Response {
-    render_with_policy(status, template, if redirects_to_client { csp::REDIRECTING_FORMS_WITH_SCRIPT } else { csp::SAME_ORIGIN_FORMS_WITH_SCRIPT })
+    render_with_policy(
+        status,
+        template,
+        if redirects_to_client { csp::REDIRECTING_FORMS_WITH_SCRIPT } else { csp::SAME_ORIGIN_FORMS_WITH_SCRIPT },
+    )
 }
 
 /// Renders a page with the navigation, which runs Woad's script. Everything also works without the script.

@@ -9,8 +9,8 @@ use woad_identity::opaque::{OpaqueToken, TokenHash};
 use woad_identity::session::{self, LiveSession};
 
 use crate::error::PageError;
-use crate::layout::PageLayout;
 use crate::i18n::Lang;
+use crate::layout::PageLayout;
 use crate::{language, locale};
 
 /// A browser's request for a page, with the shared services and the response language.

@@ -5,8 +5,8 @@ use std::ops::Range;
 use fluent_bundle::FluentArgs;
 use woad_http::page::PageCall;
 
-use crate::urls;
 use crate::i18n::Lang;
+use crate::urls;
 
 /// The default number of rows per page.
 const DEFAULT_PAGE_SIZE: usize = 50;
@@ -78,8 +78,13 @@ impl Pagination {
     #[must_use]
     pub fn with_sizes(self, call: &PageCall, row_count: usize) -> Self {
         let is_long = self.before.is_some() || self.next.is_some() || PAGE_SIZES.iter().any(|size| row_count > *size);
-        let url_for_size = |size: usize| (size != page_size(call)).then(|| urls::with_parameters(call, &[("rows", &size.to_string())]));
-        Self { sizes: PAGE_SIZES.into_iter().filter(|_| is_long).map(|size| (size, url_for_size(size))).collect(), ..self }
+        let url_for_size = |size: usize| {
+            (size != page_size(call)).then(|| urls::with_parameters(call, &[("rows", &size.to_string())]))
+        };
+        Self {
+            sizes: PAGE_SIZES.into_iter().filter(|_| is_long).map(|size| (size, url_for_size(size))).collect(),
+            ..self
+        }
     }
 
     /// Adds a link to the whole list as a CSV file: the same URL with `as=csv`.

@@ -28,7 +28,9 @@ struct PreservedFormPage {
 
 /// Returns whether a field must not be preserved: tokens, confirmations and secrets.
 fn is_excluded(name: &str) -> bool {
-    [PRESERVED_FIELD, "csrf", "sure", "current", "again"].contains(&name) || name.contains("password") || name.contains("secret")
+    [PRESERVED_FIELD, "csrf", "sure", "current", "again"].contains(&name)
+        || name.contains("password")
+        || name.contains("secret")
 }
 
 /// Renders the page that says that nothing was saved and preserves the other fields.

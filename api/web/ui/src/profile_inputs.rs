@@ -2,8 +2,8 @@
 
 use woad_identity::realm::{FieldRequirement, ProfileField, ProfileFields};
 
-use crate::input::{FormInput, InputKind};
 use crate::i18n::Lang;
+use crate::input::{FormInput, InputKind};
 
 /// Returns a field's label.
 #[must_use]

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read};
 use woad_identity::scope::parse_single_claim;
 use woad_identity::{RealmId, realm_scope};
 
-use crate::html::{message_with_text, escape_text, message_with_html, isolate};
+use crate::html::{escape_text, isolate, message_with_html, message_with_text};
 use crate::i18n::Lang;
 
 /// One line of the consent page.
@@ -136,7 +136,9 @@ pub fn render_path(lang: Lang, path: &str) -> String {
 #[must_use]
 pub fn is_read_only(scope: &str) -> bool {
     match find_message(scope) {
-        ScopeMessage::Plain(key) | ScopeMessage::Path(key, _) | ScopeMessage::Name(key, _) => READ_ONLY_MESSAGES.contains(&key),
+        ScopeMessage::Plain(key) | ScopeMessage::Path(key, _) | ScopeMessage::Name(key, _) => {
+            READ_ONLY_MESSAGES.contains(&key)
+        }
         ScopeMessage::Claim(_) => READ_ONLY_MESSAGES.contains(&CLAIM_MESSAGE),
     }
 }

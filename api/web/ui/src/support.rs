@@ -4,7 +4,7 @@ use askama::filters::Safe;
 use url::form_urlencoded::byte_serialize;
 use woad_identity::realm::Realm;
 
-use crate::html::{message_with_text, message_with_link};
+use crate::html::{message_with_link, message_with_text};
 use crate::i18n::Lang;
 
 /// Returns the page's link to the realm's support: its help page or, if there is none, its email address.

@@ -5,8 +5,8 @@ use fluent_bundle::FluentArgs;
 use time::format_description::well_known::Rfc3339;
 use time::{Duration, OffsetDateTime};
 
-use crate::page;
 use crate::i18n::Lang;
+use crate::page;
 
 /// A time for a `<time datetime>` element.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -69,7 +69,8 @@ mod tests {
     #[test]
     fn times_are_formatted_in_the_readers_language() {
         let timestamp = 1_700_000_000_123;
-        let expected = |text: &str| FormattedTime { datetime: "2023-11-14T22:13:20Z".to_owned(), words: text.to_owned() };
+        let expected =
+            |text: &str| FormattedTime { datetime: "2023-11-14T22:13:20Z".to_owned(), words: text.to_owned() };
         assert_eq!(format_date_time(Lang::En, timestamp), expected("14 November 2023, 22:13 UTC"));
         assert_eq!(format_date(Lang::De, timestamp), expected("14. November 2023"));
         assert_eq!(format_date_time(Lang::De, 1_772_600_700_000).words, "4. März 2026, 05:05 Uhr (UTC)");
@@ -92,7 +93,10 @@ mod tests {
             (5401, "2 hours", "2 Stunden"),
             (200_000, "3 days", "3 Tagen"),
         ] {
-            assert_eq!((format_duration(Lang::En, seconds).as_str(), format_duration(Lang::De, seconds).as_str()), (english, german));
+            assert_eq!(
+                (format_duration(Lang::En, seconds).as_str(), format_duration(Lang::De, seconds).as_str()),
+                (english, german)
+            );
         }
     }
 }

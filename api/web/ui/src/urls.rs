@@ -9,7 +9,8 @@ use woad_http::page::PageCall;
 pub fn with_parameters(call: &PageCall, changed: &[(&str, &str)]) -> String {
     const TRANSIENT_PARAMETERS: [&str; 4] = ["told", "from", "after", "lang"];
     let kept = call.query.parameters().iter().map(|(name, value)| (name.as_str(), value.as_str()));
-    let kept = kept.filter(|(name, _)| !TRANSIENT_PARAMETERS.contains(name) && !changed.iter().any(|(known, _)| known == name));
+    let kept = kept
+        .filter(|(name, _)| !TRANSIENT_PARAMETERS.contains(name) && !changed.iter().any(|(known, _)| known == name));
     build(call.parts.uri.path(), &kept.chain(changed.iter().copied()).collect::<Vec<_>>())
 }
 

@@ -7,7 +7,9 @@ mod writer;
 pub(crate) use object_id::{decode_oid, encode_oid};
 pub use reader::DerError;
 pub(crate) use reader::DerReader;
-pub(crate) use writer::{bit_string, certificate_time, element, generalized_time, object_id, octet_string, sequence, sequence_of};
+pub(crate) use writer::{
+    bit_string, certificate_time, element, generalized_time, object_id, octet_string, sequence, sequence_of,
+};
 
 pub(crate) const BOOLEAN: u8 = 0x01;
 pub(crate) const INTEGER: u8 = 0x02;

@@ -10,7 +10,8 @@ pub(crate) fn encode_oid(text: &str) -> Option<Vec<u8>> {
     let mut out = Vec::new();
     for number in std::iter::once(second.checked_add(first * 40)?).chain(rest.iter().copied()) {
         let groups = (0..10).rev().map(|index| number >> (7 * index)).skip_while(|remaining| *remaining == 0);
-        let groups: Vec<u8> = groups.map(|remaining| u8::try_from(remaining & 0x7f).unwrap_or_default() | 0x80).collect();
+        let groups: Vec<u8> =
+            groups.map(|remaining| u8::try_from(remaining & 0x7f).unwrap_or_default() | 0x80).collect();
         let (last, others) = groups.split_last().unwrap_or((&0x80, &[]));
         out.extend_from_slice(others);
         out.push(last & 0x7f);

@@ -62,7 +62,9 @@ pub(crate) fn certificate_time(timestamp: i64) -> Option<Vec<u8>> {
 }
 
 fn format_time(timestamp: i64) -> Option<String> {
-    let timestamp = time::OffsetDateTime::from_unix_timestamp(timestamp).ok().filter(|timestamp| (0..=9999).contains(&timestamp.year()))?;
+    let timestamp = time::OffsetDateTime::from_unix_timestamp(timestamp)
+        .ok()
+        .filter(|timestamp| (0..=9999).contains(&timestamp.year()))?;
     let (year, month, day) = timestamp.to_calendar_date();
     let (hour, minute, second) = timestamp.to_hms();
     Some(format!("{year:04}{:02}{day:02}{hour:02}{minute:02}{second:02}Z", u8::from(month)))

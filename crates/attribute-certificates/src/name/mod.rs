@@ -1,11 +1,11 @@
 //! Converts distinguished names between DER and their two text formats: `/C=IT/O=Lab/CN=Mira` (OpenSSL, grid-map files,
 //! `.lsc` files) and `CN=Mira,O=Lab,C=IT` (RFC 2253).
 
-mod rfc2253;
 mod keywords;
 mod openssl;
+mod rfc2253;
 
-use crate::der::{DerError, OBJECT_ID, DerReader, SEQUENCE, SET, decode_oid, element, encode_oid, object_id, sequence};
+use crate::der::{DerError, DerReader, OBJECT_ID, SEQUENCE, SET, decode_oid, element, encode_oid, object_id, sequence};
 
 const UTF8: u8 = 0x0c;
 const PRINTABLE: u8 = 0x13;
@@ -65,7 +65,8 @@ impl X500Name {
     pub fn parse(text: &str) -> Result<Self, InvalidNameError> {
         let text = text.trim_matches(['\r', '\n', '\t']).trim_start_matches(' ');
         // In RFC 2253 format trailing spaces may be escaped, so they are trimmed only in the slash format.
-        let name = if text.starts_with('/') { openssl::parse(text.trim_end_matches(' ')) } else { rfc2253::parse(text) }?;
+        let name =
+            if text.starts_with('/') { openssl::parse(text.trim_end_matches(' ')) } else { rfc2253::parse(text) }?;
         if name.is_empty() { Err(InvalidNameError) } else { Ok(Self(name.into_iter().map(sort_attributes).collect())) }
     }
 

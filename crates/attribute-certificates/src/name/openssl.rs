@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{NameAttribute, InvalidNameError, parse_hex_byte, keywords};
+use super::{InvalidNameError, NameAttribute, keywords, parse_hex_byte};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum EscapeStyle {

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{NameAttribute, BMP, InvalidNameError, T61, keywords};
+use super::{BMP, InvalidNameError, NameAttribute, T61, keywords};
 use crate::der::{DerReader, element};
 
 /// The keywords that RFC 2253 defines. Other attributes are written as an OID and a DER value.
@@ -109,7 +109,8 @@ fn find_value_end(text: &str) -> Result<usize, InvalidNameError> {
 
 fn parse_attribute(oid: String, value: &str) -> Result<NameAttribute, InvalidNameError> {
     if let Some(digits) = value.trim_end_matches(' ').strip_prefix('#') {
-        let der: Option<Vec<u8>> = (0..digits.len()).step_by(2).map(|at| super::parse_hex_byte(digits.get(at..at + 2)?)).collect();
+        let der: Option<Vec<u8>> =
+            (0..digits.len()).step_by(2).map(|at| super::parse_hex_byte(digits.get(at..at + 2)?)).collect();
         let der = der.ok_or(InvalidNameError)?;
         let mut reader = DerReader::new(&der);
         let tag = reader.next_tag().ok_or(InvalidNameError)?;

@@ -2,7 +2,7 @@
 
 use super::decode_utf8;
 use crate::content::GenericAttribute;
-use crate::der::{BOOLEAN, CONTEXT_0, KEY_ID, DerError, OBJECT_ID, OCTET_STRING, DerReader, SEQUENCE, URI, decode_oid};
+use crate::der::{BOOLEAN, CONTEXT_0, DerError, DerReader, KEY_ID, OBJECT_ID, OCTET_STRING, SEQUENCE, URI, decode_oid};
 
 /// An extension with its value unparsed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use x509_parser::prelude::FromDer as _;
 pub use self::extensions::CertificateExtension;
 use crate::content::GenericAttribute;
 use crate::der::{
-    BIT_STRING, CONTEXT_0, DIRECTORY_NAME, GENERALIZED_TIME, INTEGER, DerError, OBJECT_ID, OCTET_STRING, DerReader,
+    BIT_STRING, CONTEXT_0, DIRECTORY_NAME, DerError, DerReader, GENERALIZED_TIME, INTEGER, OBJECT_ID, OCTET_STRING,
     SEQUENCE, SET, URI, id,
 };
 
@@ -60,8 +60,11 @@ impl<'a> AttributeCertificate<'a> {
         outer.expect_end()?;
         let signed = certificate.read_element(SEQUENCE)?;
         let algorithm = certificate.read_element(SEQUENCE)?;
-        let (0, signature) =
-            certificate.read_content(BIT_STRING)?.split_first().map(|(unused, bits)| (*unused, bits)).ok_or(DerError)?
+        let (0, signature) = certificate
+            .read_content(BIT_STRING)?
+            .split_first()
+            .map(|(unused, bits)| (*unused, bits))
+            .ok_or(DerError)?
         else {
             return Err(DerError);
         };
@@ -90,7 +93,9 @@ impl<'a> AttributeCertificate<'a> {
             None => Vec::new(),
         };
         info.expect_end()?;
-        let value = |oid: &[u8]| extensions.iter().find(|extension| extension.encoded_oid == oid).map(|extension| extension.value);
+        let value = |oid: &[u8]| {
+            extensions.iter().find(|extension| extension.encoded_oid == oid).map(|extension| extension.value)
+        };
         Ok(Self {
             holder,
             holder_serial,

@@ -1,7 +1,7 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::{AttributeCertificateContent, X500Name, SerialNumber, AttributeCertificateSigner};
+use crate::{AttributeCertificateContent, AttributeCertificateSigner, SerialNumber, X500Name};
 
 const SHORT: &[u8] = include_bytes!("../../testdata/cserver_groups_short.der");
 const LONG: &[u8] = include_bytes!("../../testdata/cserver_role_long.der");
@@ -30,7 +30,8 @@ fn certificates_of_other_servers_are_parsed() {
     let nickname = GenericAttribute { name: "nickname".into(), value: "alice".into(), qualifier: "test.vo".into() };
     assert_eq!(parsed.attributes, [nickname]);
     assert_eq!(parsed.targets, ["se01.test.example", "se02.test.example"]);
-    let critical: Vec<String> = parsed.extensions.iter().filter(|one| one.critical).map(CertificateExtension::oid).collect();
+    let critical: Vec<String> =
+        parsed.extensions.iter().filter(|one| one.critical).map(CertificateExtension::oid).collect();
     assert_eq!(critical, ["2.5.29.55"]);
     let rfc = AttributeCertificate::from_der(NEW_FORMAT).unwrap();
     assert_eq!(X500Name::from_der(rfc.holder).unwrap().to_openssl(), "/C=IT/O=Test Grid/CN=Test Grid CA");

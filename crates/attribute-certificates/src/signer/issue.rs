@@ -3,8 +3,8 @@
 use super::AttributeCertificateSigner;
 use crate::content::{AttributeCertificateContent, GenericAttribute};
 use crate::der::{
-    BOOLEAN, CONTEXT_0, DIRECTORY_NAME, INTEGER, KEY_ID, RSA_SHA256, SET, URI, bit_string, element, generalized_time, id,
-    object_id, octet_string, sequence, sequence_of,
+    BOOLEAN, CONTEXT_0, DIRECTORY_NAME, INTEGER, KEY_ID, RSA_SHA256, SET, URI, bit_string, element, generalized_time,
+    id, object_id, octet_string, sequence, sequence_of,
 };
 
 /// A newly signed attribute certificate.
@@ -39,7 +39,10 @@ impl AttributeCertificateSigner {
     ///
     /// # Errors
     /// See [`IssuanceError`].
-    pub fn issue(&self, content: &AttributeCertificateContent<'_>) -> Result<IssuedAttributeCertificate, IssuanceError> {
+    pub fn issue(
+        &self,
+        content: &AttributeCertificateContent<'_>,
+    ) -> Result<IssuedAttributeCertificate, IssuanceError> {
         let not_after = content.not_after.min(self.not_after());
         if not_after <= content.not_before {
             return Err(IssuanceError::SignerExpired);
@@ -54,7 +57,11 @@ impl AttributeCertificateSigner {
             &element(INTEGER, &[&content.serial.0]),
             &sequence(&[&encode_time(content.not_before)?, &encode_time(not_after)?]),
             &encode_fqans(&authority, content.fqans),
-            &sequence(&[&encode_generic_attributes(&authority, content.attributes), &encode_targets(content.targets), &self.extensions]),
+            &sequence(&[
+                &encode_generic_attributes(&authority, content.attributes),
+                &encode_targets(content.targets),
+                &self.extensions,
+            ]),
         ]);
         let signature = self.key.sign(&info)?;
         Ok(IssuedAttributeCertificate { der: sequence(&[&info, RSA_SHA256, &bit_string(&signature)]), not_after })
@@ -65,13 +72,15 @@ impl AttributeCertificateSigner {
 /// the VO in the URI.
 fn validate_content(content: &AttributeCertificateContent<'_>) -> Result<(), IssuanceError> {
     let (vo, contact) = content.policy_authority.split_once("://").ok_or(IssuanceError::InvalidContent)?;
-    let has_port = contact.rsplit_once(':').is_some_and(|(host, has_port)| !host.is_empty() && has_port.parse::<u16>().is_ok());
+    let has_port =
+        contact.rsplit_once(':').is_some_and(|(host, has_port)| !host.is_empty() && has_port.parse::<u16>().is_ok());
     let is_in_vo = |fqan: &String| {
         let rest = fqan.strip_prefix('/').and_then(|fqan| fqan.strip_prefix(vo));
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     };
     let is_ascii = content.policy_authority.is_ascii() && content.targets.iter().all(|target| target.is_ascii());
-    let is_valid = has_port && is_ascii && !vo.is_empty() && !content.fqans.is_empty() && content.fqans.iter().all(is_in_vo);
+    let is_valid =
+        has_port && is_ascii && !vo.is_empty() && !content.fqans.is_empty() && content.fqans.iter().all(is_in_vo);
     if is_valid { Ok(()) } else { Err(IssuanceError::InvalidContent) }
 }
 

@@ -8,7 +8,7 @@ use rustls_pki_types::PrivateKeyDer;
 use zeroize::Zeroizing;
 
 use super::{MIN_KEY_BITS, SignerError, certificate, pem};
-use crate::der::{INTEGER, DerError, OBJECT_ID, OCTET_STRING, DerReader, SEQUENCE, id};
+use crate::der::{DerError, DerReader, INTEGER, OBJECT_ID, OCTET_STRING, SEQUENCE, id};
 
 /// A private RSA key of 2048 bits or more.
 pub struct SigningKey(KeyPair);
@@ -40,9 +40,9 @@ impl SigningKey {
     /// See [`SignerError`].
     pub fn from_pem(text: &[u8]) -> Result<Self, SignerError> {
         match &pem::parse_private_key(text)? {
-            PrivateKeyDer::Pkcs1(key) => {
-                KeyPair::from_der(key.secret_pkcs1_der()).map(Self).map_err(|_| diagnose_rejected_key(key.secret_pkcs1_der()))
-            }
+            PrivateKeyDer::Pkcs1(key) => KeyPair::from_der(key.secret_pkcs1_der())
+                .map(Self)
+                .map_err(|_| diagnose_rejected_key(key.secret_pkcs1_der())),
             PrivateKeyDer::Pkcs8(key) => Self::from_pkcs8(key.secret_pkcs8_der()),
             _ => Err(SignerError::NotRsa),
         }

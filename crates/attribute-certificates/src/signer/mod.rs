@@ -12,7 +12,7 @@ use x509_parser::prelude::{FromDer as _, X509Certificate};
 use self::certificate::SignerCertificate;
 pub use self::error::{SignerError, SignerWarning};
 pub use self::issue::{IssuanceError, IssuedAttributeCertificate};
-pub use self::key::{SigningKeyError, SigningKey};
+pub use self::key::{SigningKey, SigningKeyError};
 pub use self::pem::parse_pem_certificates;
 use crate::X500Name;
 
@@ -89,11 +89,16 @@ impl AttributeCertificateSigner {
             return Err(SignerError::Expired(format_date(self.certificate.not_after)));
         }
         if !self.certificate.matches_host(host) {
-            let names = if self.certificate.hosts.is_empty() { "no host".to_owned() } else { self.certificate.hosts.join(", ") };
+            let names = if self.certificate.hosts.is_empty() {
+                "no host".to_owned()
+            } else {
+                self.certificate.hosts.join(", ")
+            };
             return Err(SignerError::HostMismatch { host: host.to_owned(), names });
         }
         let names = [self.subject(), self.issuer()];
-        let spellings = names.iter().map(|name| (name.to_openssl(), name.to_legacy_openssl())).filter(|(new, old)| new != old);
+        let spellings =
+            names.iter().map(|name| (name.to_openssl(), name.to_legacy_openssl())).filter(|(new, old)| new != old);
         let mut warnings: Vec<_> =
             spellings.map(|(openssl3, earlier)| SignerWarning::AmbiguousName { openssl3, legacy: earlier }).collect();
         if self.certificate.key_bits > MAX_FAST_KEY_BITS {
@@ -142,7 +147,8 @@ fn parse_name(der: &[u8]) -> X500Name {
 
 /// Formats a Unix timestamp as a date, such as `2026-12-31`.
 fn format_date(timestamp: i64) -> String {
-    time::OffsetDateTime::from_unix_timestamp(timestamp).map_or_else(|_| timestamp.to_string(), |timestamp| timestamp.date().to_string())
+    time::OffsetDateTime::from_unix_timestamp(timestamp)
+        .map_or_else(|_| timestamp.to_string(), |timestamp| timestamp.date().to_string())
 }
 
 /// Returns the certificate at index `index` followed by its CAs. Unrelated certificates are dropped.

@@ -68,13 +68,19 @@ fn certificates_that_clients_or_sites_reject_are_rejected() {
         (&no_key_id, KEY, SignerError::NoKeyIdentifier),
         (&other_key_id, KEY, SignerError::NonStandardKeyIdentifier),
     ] {
-        assert_eq!(AttributeCertificateSigner::new(chain.as_bytes(), key.as_bytes()).err(), Some(error.clone()), "{error}");
+        assert_eq!(
+            AttributeCertificateSigner::new(chain.as_bytes(), key.as_bytes()).err(),
+            Some(error.clone()),
+            "{error}"
+        );
     }
 }
 
 #[test]
 fn signer_must_match_its_host_and_be_unexpired() {
-    let signer = |change: fn(&mut CertificateParams)| AttributeCertificateSigner::new(build_certificate(change).as_bytes(), KEY.as_bytes()).unwrap();
+    let signer = |change: fn(&mut CertificateParams)| {
+        AttributeCertificateSigner::new(build_certificate(change).as_bytes(), KEY.as_bytes()).unwrap()
+    };
     let wildcard = signer(|params| {
         params.subject_alt_names = vec![rcgen::SanType::DnsName(Ia5String::try_from("*.lab.example").unwrap())];
     });
@@ -90,13 +96,19 @@ fn signer_must_match_its_host_and_be_unexpired() {
     }
     let error = common_name.validate("other.example", NOW).unwrap_err().to_string();
     assert!(error.starts_with("the certificate is for voms.lab.example, not for other.example"), "{error}");
-    assert_eq!(common_name.validate("voms.lab.example", NOW + 7200), Err(SignerError::Expired("2027-01-15".to_owned())));
+    assert_eq!(
+        common_name.validate("voms.lab.example", NOW + 7200),
+        Err(SignerError::Expired("2027-01-15".to_owned()))
+    );
 }
 
 #[test]
 fn slash_in_the_name_produces_a_warning_with_both_formats() {
     let named = build_certificate(|params| params.distinguished_name.push(DnType::CommonName, "host/voms.lab.example"));
-    let warnings = AttributeCertificateSigner::new(named.as_bytes(), KEY.as_bytes()).unwrap().validate("voms.lab.example", NOW).unwrap();
+    let warnings = AttributeCertificateSigner::new(named.as_bytes(), KEY.as_bytes())
+        .unwrap()
+        .validate("voms.lab.example", NOW)
+        .unwrap();
     let twice = SignerWarning::AmbiguousName {
         openssl3: r"/CN=host\/voms.lab.example".to_owned(),
         legacy: "/CN=host/voms.lab.example".to_owned(),

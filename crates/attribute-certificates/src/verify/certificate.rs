@@ -9,7 +9,7 @@ use x509_parser::extensions::ParsedExtension;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 use super::VomsLibrary;
-use crate::der::{OBJECT_ID, DerReader, SEQUENCE, id};
+use crate::der::{DerReader, OBJECT_ID, SEQUENCE, id};
 use crate::{AttributeCertificate, DerError};
 
 pub(super) struct ParsedCertificate<'a> {
@@ -50,7 +50,8 @@ impl<'a> ParsedCertificate<'a> {
         match library {
             VomsLibrary::Java => authority_key_id.is_some() && authority_key_id == self.key_id.as_deref(),
             VomsLibrary::Cpp => authority_key_id.is_some_and(|authority_key_id| {
-                authority_key_id.len() != 20 || authority_key_id == digest(&SHA1_FOR_LEGACY_USE_ONLY, &self.key).as_ref()
+                authority_key_id.len() != 20
+                    || authority_key_id == digest(&SHA1_FOR_LEGACY_USE_ONLY, &self.key).as_ref()
             }),
         }
     }

@@ -18,7 +18,8 @@ pub(super) fn matches(library: VomsLibrary, text: &str, signers: &[&[u8]]) -> Re
         VomsLibrary::Cpp => {
             let lines: Vec<&str> = lines.map(|line| line.trim_matches('"')).collect();
             lines.split(|line| *line == "------ NEXT CHAIN ------").any(|chain| {
-                chain.len() >= names.len() && names.iter().zip(chain).all(|(name, line)| matches_for_cpp(&name.to_openssl(), line))
+                chain.len() >= names.len()
+                    && names.iter().zip(chain).all(|(name, line)| matches_for_cpp(&name.to_openssl(), line))
             })
         }
         // Only the first chain is used, and its length must match. Lines that do not start with a slash are skipped.

@@ -9,7 +9,7 @@ mod error;
 mod lsc;
 
 use self::certificate::ParsedCertificate;
-pub use self::error::{VomsLibrary, SiteVerificationError};
+pub use self::error::{SiteVerificationError, VomsLibrary};
 use crate::der::id;
 use crate::{AttributeCertificate, DerError, X500Name};
 
@@ -36,15 +36,25 @@ impl AttributeCertificate<'_> {
     ///
     /// # Errors
     /// When the holder's or the signer's certificate cannot be parsed.
-    pub fn list_site_errors(&self, library: VomsLibrary, site: &SiteContext<'_>) -> Result<Vec<SiteVerificationError>, DerError> {
+    pub fn list_site_errors(
+        &self,
+        library: VomsLibrary,
+        site: &SiteContext<'_>,
+    ) -> Result<Vec<SiteVerificationError>, DerError> {
         let mut errors = Vec::new();
         let mut check = |condition: bool, error: SiteVerificationError| {
             if !condition {
                 errors.push(error);
             }
         };
-        check(self.not_before < site.now + MAX_CLOCK_SKEW_SECS, SiteVerificationError::NotYetValid(self.not_before - site.now));
-        check(self.not_after > site.now - MAX_CLOCK_SKEW_SECS, SiteVerificationError::Expired(site.now - self.not_after));
+        check(
+            self.not_before < site.now + MAX_CLOCK_SKEW_SECS,
+            SiteVerificationError::NotYetValid(self.not_before - site.now),
+        );
+        check(
+            self.not_after > site.now - MAX_CLOCK_SKEW_SECS,
+            SiteVerificationError::Expired(site.now - self.not_after),
+        );
         self.check_holder(library, &ParsedCertificate::parse(site.holder)?, &mut check);
         self.check_extensions(library, &mut check);
         let is_target = site.host.is_none_or(|host| self.targets.is_empty() || self.targets.contains(&host));
@@ -53,10 +63,16 @@ impl AttributeCertificate<'_> {
             None => check(false, SiteVerificationError::InvalidPolicyAuthority(self.policy_authority.to_owned())),
             Some((vo, host)) => {
                 let foreign_fqan = self.fqans.iter().find(|fqan| !is_in_vo(vo, fqan));
-                check(foreign_fqan.is_none(), SiteVerificationError::ForeignFqan(foreign_fqan.copied().unwrap_or_default().to_owned()));
+                check(
+                    foreign_fqan.is_none(),
+                    SiteVerificationError::ForeignFqan(foreign_fqan.copied().unwrap_or_default().to_owned()),
+                );
                 check(
                     site.lsc.is_some(),
-                    SiteVerificationError::MissingLsc { file: format!("{vo}/{host}.lsc"), lines: self.format_lsc_lines()? },
+                    SiteVerificationError::MissingLsc {
+                        file: format!("{vo}/{host}.lsc"),
+                        lines: self.format_lsc_lines()?,
+                    },
                 );
             }
         }
@@ -73,7 +89,10 @@ impl AttributeCertificate<'_> {
         check(library == VomsLibrary::Cpp || signer.is_rsa(), SiteVerificationError::NotRsa);
         check(signer.has_signed(self), SiteVerificationError::InvalidSignature);
         if let Some(text) = site.lsc {
-            check(lsc::matches(library, text, &self.signers)?, SiteVerificationError::LscMismatch { lines: self.format_lsc_lines()? });
+            check(
+                lsc::matches(library, text, &self.signers)?,
+                SiteVerificationError::LscMismatch { lines: self.format_lsc_lines()? },
+            );
         }
         Ok(errors)
     }
@@ -90,12 +109,20 @@ impl AttributeCertificate<'_> {
         self.signers.iter().map(lines).collect()
     }
 
-    fn check_holder(&self, library: VomsLibrary, user: &ParsedCertificate<'_>, check: &mut impl FnMut(bool, SiteVerificationError)) {
+    fn check_holder(
+        &self,
+        library: VomsLibrary,
+        user: &ParsedCertificate<'_>,
+        check: &mut impl FnMut(bool, SiteVerificationError),
+    ) {
         let text = |der| X500Name::from_der(der).map(|name| name.to_openssl()).unwrap_or_default();
         let error = SiteVerificationError::HolderMismatch { certificate: text(self.holder), user: text(user.subject) };
         // C++ software accepts both the subject, which VOMS servers write, and the issuer, which RFC 5755 requires.
         check(self.holder == user.subject || (library == VomsLibrary::Cpp && self.holder == user.issuer), error);
-        check(library == VomsLibrary::Java || self.holder_serial == user.serial, SiteVerificationError::HolderSerialMismatch);
+        check(
+            library == VomsLibrary::Java || self.holder_serial == user.serial,
+            SiteVerificationError::HolderSerialMismatch,
+        );
     }
 
     fn check_extensions(&self, library: VomsLibrary, check: &mut impl FnMut(bool, SiteVerificationError)) {
@@ -106,7 +133,9 @@ impl AttributeCertificate<'_> {
             SiteVerificationError::MissingExtension("noRevAvail"),
         );
         check(find(id::AUTHORITY_KEY).is_some(), SiteVerificationError::MissingExtension("authorityKeyIdentifier"));
-        for extension in self.extensions.iter().filter(|extension| extension.critical && extension.encoded_oid != id::TARGETS) {
+        for extension in
+            self.extensions.iter().filter(|extension| extension.critical && extension.encoded_oid != id::TARGETS)
+        {
             check(false, SiteVerificationError::UnknownCriticalExtension(extension.oid()));
         }
     }

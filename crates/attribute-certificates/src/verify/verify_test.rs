@@ -2,7 +2,7 @@ use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 
 use super::*;
-use crate::{AttributeCertificateContent, SerialNumber, AttributeCertificateSigner};
+use crate::{AttributeCertificateContent, AttributeCertificateSigner, SerialNumber};
 
 const SAMPLE: &[u8] = include_bytes!("../../testdata/java_ga_targets.der");
 const RFC_HOLDER: &[u8] = include_bytes!("../../testdata/cserver_newformat.der");
@@ -60,7 +60,8 @@ fn site_errors_are_reported_with_their_cause() {
     let alice = alice();
     let good = site(&sample, &alice);
     let other_lsc = SiteVerificationError::LscMismatch { lines: LSC.to_owned() };
-    let no_lsc = SiteVerificationError::MissingLsc { file: "test.vo/voms.test.example.lsc".to_owned(), lines: LSC.to_owned() };
+    let no_lsc =
+        SiteVerificationError::MissingLsc { file: "test.vo/voms.test.example.lsc".to_owned(), lines: LSC.to_owned() };
     let targets = SiteVerificationError::TargetMismatch("se01.test.example, se02.test.example".to_owned());
     let twice = format!("{LSC}{LSC}");
     let chains = format!("/CN=x\n/CN=y\n------ NEXT CHAIN ------\n{LSC}");
@@ -68,9 +69,17 @@ fn site_errors_are_reported_with_their_cause() {
     let quoted = "\"/C=IT/O=Test Grid/CN=voms.test.example\"\n\"/C=IT/O=Test Grid/CN=Test Grid CA\"\n";
     for (site, cpp, java) in [
         (SiteContext { now: good.now - 299, ..good }, None, None),
-        (SiteContext { now: good.now - 300, ..good }, Some(SiteVerificationError::NotYetValid(300)), Some(SiteVerificationError::NotYetValid(300))),
+        (
+            SiteContext { now: good.now - 300, ..good },
+            Some(SiteVerificationError::NotYetValid(300)),
+            Some(SiteVerificationError::NotYetValid(300)),
+        ),
         (SiteContext { now: sample.not_after + 299, ..good }, None, None),
-        (SiteContext { now: sample.not_after + 300, ..good }, Some(SiteVerificationError::Expired(300)), Some(SiteVerificationError::Expired(300))),
+        (
+            SiteContext { now: sample.not_after + 300, ..good },
+            Some(SiteVerificationError::Expired(300)),
+            Some(SiteVerificationError::Expired(300)),
+        ),
         (SiteContext { host: Some("other.example"), ..good }, Some(targets.clone()), Some(targets)),
         (SiteContext { host: None, ..good }, None, None),
         (SiteContext { lsc: None, ..good }, Some(no_lsc.clone()), Some(no_lsc)),
@@ -92,7 +101,10 @@ fn modified_certificate_is_rejected() {
     changed[index] = b'A';
     let parsed = AttributeCertificate::from_der(&changed).unwrap();
     for library in LIBRARIES {
-        assert_eq!(parsed.list_site_errors(library, &site(&parsed, &alice())), Ok(vec![SiteVerificationError::InvalidSignature]));
+        assert_eq!(
+            parsed.list_site_errors(library, &site(&parsed, &alice())),
+            Ok(vec![SiteVerificationError::InvalidSignature])
+        );
     }
 }
 

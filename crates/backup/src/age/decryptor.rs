@@ -4,7 +4,7 @@ use std::io::{self, BufRead, Read};
 
 use aws_lc_rs::aead::{Aad, LessSafeKey};
 
-use super::{AgeError, CHUNK_BYTES, AgeIdentity, TAG_BYTES, chunk_nonce, header, payload_cipher};
+use super::{AgeError, AgeIdentity, CHUNK_BYTES, TAG_BYTES, chunk_nonce, header, payload_cipher};
 
 /// Reads the plaintext of an age file. It returns only authenticated bytes, and reports end of file only after the
 /// file's last chunk.
@@ -50,7 +50,9 @@ impl<R: BufRead> Decryptor<R> {
         self.consumed = 0;
         self.state = match result {
             // Only an empty file ends with an empty chunk.
-            Ok(()) if last && self.plain.is_empty() && self.counter > 0 => DecryptorState::Failed(AgeError::InvalidChunk),
+            Ok(()) if last && self.plain.is_empty() && self.counter > 0 => {
+                DecryptorState::Failed(AgeError::InvalidChunk)
+            }
             Ok(()) if last => DecryptorState::Finished,
             Ok(()) => DecryptorState::Reading,
             Err(error) => DecryptorState::Failed(error),

@@ -6,7 +6,7 @@ use aws_lc_rs::aead::{Aad, LessSafeKey};
 use aws_lc_rs::rand;
 use zeroize::Zeroizing;
 
-use super::{AgeError, CHUNK_BYTES, AgeRecipient, TAG_BYTES, chunk_nonce, header, payload_cipher};
+use super::{AgeError, AgeRecipient, CHUNK_BYTES, TAG_BYTES, chunk_nonce, header, payload_cipher};
 use crate::key::CryptoError;
 
 /// Encrypts the data written to it. Without a call to [`Encryptor::finish`], readers report the file as truncated.

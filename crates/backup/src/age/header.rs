@@ -6,7 +6,7 @@ use aws_lc_rs::hmac;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD as BASE64;
 
-use super::{AgeError, FileKey, AgeIdentity, AgeRecipient, derive_key};
+use super::{AgeError, AgeIdentity, AgeRecipient, FileKey, derive_key};
 use crate::key::CryptoError;
 
 const VERSION: &str = "age-encryption.org/v1";
@@ -61,7 +61,8 @@ pub(super) fn read(reader: &mut impl BufRead, identities: &[&AgeIdentity]) -> io
             }
         }
         let body = decode_base64(&body)?;
-        if let Some(share) = arguments.strip_prefix(STANZA_TYPE).filter(|rest| rest.is_empty() || rest.starts_with(' ')) {
+        if let Some(share) = arguments.strip_prefix(STANZA_TYPE).filter(|rest| rest.is_empty() || rest.starts_with(' '))
+        {
             let share = decode_base64(share.trim_start_matches(' '))?;
             let (share, body) = (share.try_into(), body.try_into());
             let (Ok(share), Ok(body)) = (share, body) else { return Err(AgeError::InvalidHeader.into()) };

@@ -4,7 +4,7 @@ use aws_lc_rs::aead::Aad;
 use aws_lc_rs::agreement::{PrivateKey, UnparsedPublicKey, X25519, agree};
 use zeroize::Zeroizing;
 
-use super::{FileKey, AgeRecipient, bech32, chunk_nonce, new_cipher};
+use super::{AgeRecipient, FileKey, bech32, chunk_nonce, new_cipher};
 use crate::key::CryptoError;
 
 /// An X25519 private key that decrypts age files.

@@ -7,7 +7,7 @@ use aws_lc_rs::aead::Aad;
 use aws_lc_rs::agreement::{EphemeralPrivateKey, UnparsedPublicKey, X25519, agree_ephemeral};
 use aws_lc_rs::rand::SystemRandom;
 
-use super::{FileKey, TAG_BYTES, bech32, chunk_nonce, new_cipher, derive_key};
+use super::{FileKey, TAG_BYTES, bech32, chunk_nonce, derive_key, new_cipher};
 use crate::key::CryptoError;
 
 const PREFIX: &str = "age";
@@ -45,7 +45,11 @@ impl AgeRecipient {
         Ok((share, body))
     }
 
-    pub(super) fn derive_wrap_key(&self, secret: &[u8], share: &[u8]) -> Result<zeroize::Zeroizing<[u8; 32]>, CryptoError> {
+    pub(super) fn derive_wrap_key(
+        &self,
+        secret: &[u8],
+        share: &[u8],
+    ) -> Result<zeroize::Zeroizing<[u8; 32]>, CryptoError> {
         derive_key(secret, &[share, &self.0].concat(), b"age-encryption.org/v1/X25519")
     }
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::key::BackupKeyRing;
 use crate::target::{BackupTarget, TargetError};
-use plan::{PrunePlan, PlannedDeletion};
+use plan::{PlannedDeletion, PrunePlan};
 
 /// The number of objects that are deleted concurrently.
 const CONCURRENT_DELETES: usize = 16;
@@ -67,9 +67,10 @@ pub async fn prune(
 ) -> Result<PruneReport, TargetError> {
     target.verify_marker_unchanged().await?;
     let Some(incarnation) = target.load_incarnation(cluster).await? else { return Ok(PruneReport::default()) };
-    let PrunePlan { deletions: removals, segments, kept } = plan::build_plan(&incarnation, policy, verified, |backup| {
-        backup.manifest.verify(keys).map(drop).map_err(|error| error.to_string())
-    });
+    let PrunePlan { deletions: removals, segments, kept } =
+        plan::build_plan(&incarnation, policy, verified, |backup| {
+            backup.manifest.verify(keys).map(drop).map_err(|error| error.to_string())
+        });
     let mut report = PruneReport { spared: kept, ..PruneReport::default() };
     for removal in removals {
         match delete_backup(target, cluster, &removal).await? {
@@ -102,7 +103,11 @@ pub async fn prune(
 }
 
 /// Deletes the objects of a backup or incomplete upload. Returns the reason if the target denies a deletion.
-async fn delete_backup(target: &BackupTarget, cluster: &str, removal: &PlannedDeletion) -> Result<Option<String>, TargetError> {
+async fn delete_backup(
+    target: &BackupTarget,
+    cluster: &str,
+    removal: &PlannedDeletion,
+) -> Result<Option<String>, TargetError> {
     let mut objects = removal.objects.clone();
     if let Some(dir) = &removal.dir {
         // Delete the manifest first, so that it never exists without its parts. If it cannot be deleted, keep

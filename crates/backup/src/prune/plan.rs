@@ -33,7 +33,8 @@ pub(super) fn build_plan<'a>(
     let mut plan = PrunePlan { deletions: Vec::new(), segments: Vec::new(), kept: Vec::new() };
     // The lowest log index among the kept backups. The segments after it are still needed.
     let mut needed_after = None;
-    let mut keep_log_after = |index: u64| needed_after = Some(needed_after.map_or(index, |before: u64| before.min(index)));
+    let mut keep_log_after =
+        |index: u64| needed_after = Some(needed_after.map_or(index, |before: u64| before.min(index)));
 
     let mut backups = Vec::new();
     for backup in &incarnation.backups {

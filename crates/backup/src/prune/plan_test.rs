@@ -1,7 +1,7 @@
 use super::*;
 use crate::catalogue::{DamagedBackup, IncompleteUpload};
 use crate::hash::Sha256;
-use crate::manifest::{BackupMetadata, BackupManifest};
+use crate::manifest::{BackupManifest, BackupMetadata};
 
 const YEAR: u64 = 365;
 

@@ -104,11 +104,15 @@ fn parse_bucket(rest: &str) -> Result<TargetAddress, TargetAddressError> {
         return Err(TargetAddressError::ContainsSecret);
     }
     let is_allowed = |character: char| character.is_ascii_alphanumeric() || "-._".contains(character);
-    if !(3..=63).contains(&bucket.len()) || !bucket.chars().all(is_allowed) || !bucket.starts_with(char::is_alphanumeric) {
+    if !(3..=63).contains(&bucket.len())
+        || !bucket.chars().all(is_allowed)
+        || !bucket.starts_with(char::is_alphanumeric)
+    {
         return Err(TargetAddressError::InvalidBucketName(bucket.to_owned()));
     }
     let prefix = prefix.trim_end_matches('/');
-    let is_invalid = |segment: &str| segment.is_empty() || segment == "." || segment == ".." || segment.contains(char::is_control);
+    let is_invalid =
+        |segment: &str| segment.is_empty() || segment == "." || segment == ".." || segment.contains(char::is_control);
     if !prefix.is_empty() && prefix.split('/').any(is_invalid) {
         return Err(TargetAddressError::InvalidPath(prefix.to_owned()));
     }

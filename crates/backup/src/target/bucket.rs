@@ -64,12 +64,17 @@ impl BucketStore {
             if !path_style {
                 let host = format!("{bucket}.{}", endpoint.host_str().unwrap_or_default());
                 let result = endpoint.set_host(Some(&host));
-                result
-                    .map_err(|_| TargetErrorKind::Rejected("path_style = false requires an endpoint with a host name".into()))?;
+                result.map_err(|_| {
+                    TargetErrorKind::Rejected("path_style = false requires an endpoint with a host name".into())
+                })?;
             }
             builder = builder.with_endpoint(endpoint.as_str().trim_end_matches('/'));
         }
-        Ok(Self { store: builder.build().map_err(|error| classify_error(&error))?, prefix: prefix.to_owned(), base_timeout: BASE_TIMEOUT })
+        Ok(Self {
+            store: builder.build().map_err(|error| classify_error(&error))?,
+            prefix: prefix.to_owned(),
+            base_timeout: BASE_TIMEOUT,
+        })
     }
 
     pub(super) async fn put(&self, name: &str, bytes: Bytes) -> Result<(), TargetErrorKind> {
@@ -143,8 +148,11 @@ impl BucketStore {
     }
 
     fn path(&self, name: &str) -> Result<Path, TargetErrorKind> {
-        let full_name =
-            [self.prefix.as_str(), name].into_iter().filter(|segment| !segment.is_empty()).collect::<Vec<_>>().join("/");
+        let full_name = [self.prefix.as_str(), name]
+            .into_iter()
+            .filter(|segment| !segment.is_empty())
+            .collect::<Vec<_>>()
+            .join("/");
         Path::parse(full_name).map_err(|error| TargetErrorKind::Rejected(error.to_string()))
     }
 
@@ -212,8 +220,7 @@ pub(super) fn describe_root_cause(error: &dyn Error) -> String {
         root_cause = source;
     }
     let text = root_cause.to_string();
-    let hint =
-        if text.contains("UnknownIssuer") { "; set its CA as `ca_file` in the credentials file" } else { "" };
+    let hint = if text.contains("UnknownIssuer") { "; set its CA as `ca_file` in the credentials file" } else { "" };
     format!("{text}{hint}")
 }
 

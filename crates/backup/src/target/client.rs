@@ -45,8 +45,10 @@ impl S3HttpClient {
             }
             builder = builder.tls_certs_merge(roots);
         }
-        let to_error =
-            |error| CredentialsError::InvalidSetting { location: "TLS".to_owned(), reason: super::bucket::describe_root_cause(&error) };
+        let to_error = |error| CredentialsError::InvalidSetting {
+            location: "TLS".to_owned(),
+            reason: super::bucket::describe_root_cause(&error),
+        };
         builder.build().map(Self).map_err(to_error)
     }
 
@@ -63,8 +65,14 @@ impl S3HttpClient {
         if contains_bytes(&body, b"<Error") || (is_listing && !contains_bytes(&body, b"<ListBucketResult")) {
             // Report a server error, so that the request is retried like other server errors.
             parts.status = StatusCode::INTERNAL_SERVER_ERROR;
-        } else if is_listing && contains_bytes(&body, b"<IsTruncated>true") && !contains_bytes(&body, b"<NextContinuationToken>") {
-            return Err(HttpError::new(HttpErrorKind::Decode, std::io::Error::other("an object listing is truncated but has no continuation token")));
+        } else if is_listing
+            && contains_bytes(&body, b"<IsTruncated>true")
+            && !contains_bytes(&body, b"<NextContinuationToken>")
+        {
+            return Err(HttpError::new(
+                HttpErrorKind::Decode,
+                std::io::Error::other("an object listing is truncated but has no continuation token"),
+            ));
         }
         Ok(HttpResponse::from_parts(parts, HttpResponseBody::from(body)))
     }

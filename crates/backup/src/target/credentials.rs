@@ -124,7 +124,9 @@ impl CredentialsFile {
         let mut text = Zeroizing::new(String::with_capacity(usize::try_from(metadata.len()).unwrap_or_default() + 1));
         file.take(MAX_BYTES).read_to_string(&mut text).map_err(io)?;
         let location = format!("credentials file {}", self.0.display());
-        parse(&text).and_then(S3Settings::require_keys).map_err(|reason| CredentialsError::InvalidSetting { location, reason })
+        parse(&text)
+            .and_then(S3Settings::require_keys)
+            .map_err(|reason| CredentialsError::InvalidSetting { location, reason })
     }
 }
 
@@ -140,14 +142,17 @@ impl S3Settings {
             let variable_name = |name: &&str| format!("AWS_{}", name.to_ascii_uppercase());
             let mut set = names.iter().map(variable_name).filter_map(|name| Some((variable(&name)?, name)));
             if let Some((value, name)) = set.find(|(value, _)| !value.trim().is_empty()) {
-                let invalid = |reason| CredentialsError::InvalidSetting { location: format!("{ENVIRONMENT}, {name}"), reason };
+                let invalid =
+                    |reason| CredentialsError::InvalidSetting { location: format!("{ENVIRONMENT}, {name}"), reason };
                 settings.set(setting, Zeroizing::new(value).trim()).map_err(invalid)?;
             }
         }
         if settings.access_key_id.is_empty() && settings.secret_access_key.is_empty() {
             return Err(CredentialsError::Missing);
         }
-        settings.require_keys().map_err(|reason| CredentialsError::InvalidSetting { location: ENVIRONMENT.to_owned(), reason })
+        settings
+            .require_keys()
+            .map_err(|reason| CredentialsError::InvalidSetting { location: ENVIRONMENT.to_owned(), reason })
     }
 
     fn require_keys(self) -> Result<Self, String> {
@@ -160,9 +165,7 @@ impl S3Settings {
 
     fn set(&mut self, setting: S3Setting, value: &str) -> Result<(), String> {
         if setting != S3Setting::CaFile && value.contains(|character: char| !character.is_ascii_graphic()) {
-            return Err(
-                "contains a space or another unusual character; put comments on their own line".into()
-            );
+            return Err("contains a space or another unusual character; put comments on their own line".into());
         }
         match setting {
             S3Setting::AccessKeyId => self.access_key_id = Zeroizing::new(value.to_owned()),

@@ -43,7 +43,7 @@ fn errors_describe_the_problem_without_the_value() {
         ("access_key_id=a\nsecret_access_key=s3cret # mine", "line 2: secret_access_key has a space"),
         (&format!("{keys}[b]\nsecret_access_key=s3cret2"), "line 4 has a second secret_access_key"),
         (&format!("{keys}endpoint=minio:9000"), "https://HOST:PORT"),
-        (&format!("{keys}endpoint=https://a:s3cret@minio"), "has a user"),
+        (&format!("{keys}endpoint=https://a:s3cret@minio"), "contains a user name"),
         (&format!("{keys}path_style=s3cret"), "neither true nor false"),
     ] {
         let error = error_message(read_credentials(text, 0o600));

@@ -118,7 +118,12 @@ impl DirectoryStore {
         while let Some(dir) = dirs.pop() {
             let entries = match fs::read_dir(self.0.join(&dir)) {
                 // Skip directories that cannot hold backups, such as lost+found.
-                Err(error) if error.kind() == io::ErrorKind::PermissionDenied && !is_valid_component(first_component(&dir)) => continue,
+                Err(error)
+                    if error.kind() == io::ErrorKind::PermissionDenied
+                        && !is_valid_component(first_component(&dir)) =>
+                {
+                    continue;
+                }
                 Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
                 Err(error) => return Err(io::Error::new(error.kind(), format!("{dir}: {error}")).into()),
                 entries => entries?,

@@ -53,7 +53,9 @@ pub enum TargetErrorKind {
     #[error("is damaged; it should contain {{\"id\": \"…\"}}")]
     InvalidMarker,
     /// The target has no marker and is not empty. The first backup requires an empty target.
-    #[error("contains other data ({0}) and no backup marker; specify an empty target, or a new directory inside this one")]
+    #[error(
+        "contains other data ({0}) and no backup marker; specify an empty target, or a new directory inside this one"
+    )]
     NotEmpty(String),
     /// An I/O operation failed.
     #[error("{0}")]

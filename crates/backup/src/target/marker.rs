@@ -54,7 +54,8 @@ impl BackupTarget {
         let text = format!("{{\"id\":\"{}\"}}\n", HEXLOWER.encode(&random));
         self.put_if_absent(MARKER_NAME, text.into()).await?;
         // Read the marker back, since another node may have created it first.
-        let id = self.read_marker().await?.ok_or_else(|| self.error_at(MARKER_NAME, TargetErrorKind::ReadBackMismatch))?;
+        let id =
+            self.read_marker().await?.ok_or_else(|| self.error_at(MARKER_NAME, TargetErrorKind::ReadBackMismatch))?;
         Ok(self.remember_marker(id))
     }
 
@@ -64,7 +65,8 @@ impl BackupTarget {
     /// # Errors
     /// [`TargetErrorKind::MarkerNotFound`] and [`TargetErrorKind::MarkerMismatch`], or when the marker cannot be read.
     pub async fn expect_marker(&self, id: Option<&str>) -> Result<(), TargetError> {
-        let found = self.read_marker().await?.ok_or_else(|| self.error_at("", TargetErrorKind::MarkerNotFound(MARKER_NAME)))?;
+        let found =
+            self.read_marker().await?.ok_or_else(|| self.error_at("", TargetErrorKind::MarkerNotFound(MARKER_NAME)))?;
         if let Some(expected) = id.filter(|id| *id != found) {
             return Err(self.error_at("", TargetErrorKind::MarkerMismatch { found, expected: expected.to_owned() }));
         }

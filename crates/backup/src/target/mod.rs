@@ -4,8 +4,8 @@ mod address;
 mod bucket;
 mod client;
 mod credentials;
-mod error;
 mod directory;
+mod error;
 mod marker;
 
 use std::io;
@@ -21,7 +21,7 @@ use credentials::S3Settings;
 use directory::DirectoryStore;
 
 pub use address::{TargetAddress, TargetAddressError};
-pub use credentials::{CredentialsFile, CredentialsError};
+pub use credentials::{CredentialsError, CredentialsFile};
 pub use error::{TargetError, TargetErrorKind};
 pub(crate) use marker::MARKER_NAME;
 
@@ -120,7 +120,9 @@ impl BackupTarget {
         match matches {
             Ok(true) => Ok(()),
             // A store may acknowledge a write without keeping the object.
-            Ok(false) | Err(TargetErrorKind::ObjectNotFound) => Err(self.error_at(name, TargetErrorKind::ReadBackMismatch)),
+            Ok(false) | Err(TargetErrorKind::ObjectNotFound) => {
+                Err(self.error_at(name, TargetErrorKind::ReadBackMismatch))
+            }
             Err(kind) => Err(self.error_at(name, kind)),
         }
     }

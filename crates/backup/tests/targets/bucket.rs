@@ -8,9 +8,9 @@ use std::process::{Command, Stdio};
 use axum::http::{HeaderMap, Method, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 
-use crate::fake_s3::{InjectedFault, FakeS3, error_response};
+use crate::fake_s3::{FakeS3, InjectedFault, error_response};
 use crate::fixtures::{CLUSTER, create_backup, keys};
-use woad_backup::{CredentialsFile, RetentionPolicy, BackupTarget, TargetErrorKind, prune, verify};
+use woad_backup::{BackupTarget, CredentialsFile, RetentionPolicy, TargetErrorKind, prune, verify};
 
 /// A write returns 200 with an error in the body.
 fn write_fails_with_200(method: &Method, _: &str, _: &HeaderMap) -> Option<Response> {
@@ -37,7 +37,8 @@ fn object_lock(method: &Method, _: &str, headers: &HeaderMap) -> Option<Response
 
 /// The manifest, which is the last object of a backup, is rejected.
 fn rejects_manifests(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
-    (method == Method::PUT && name.ends_with("/manifest")).then(|| error_response(StatusCode::FORBIDDEN, "AccessDenied"))
+    (method == Method::PUT && name.ends_with("/manifest"))
+        .then(|| error_response(StatusCode::FORBIDDEN, "AccessDenied"))
 }
 
 /// The oldest backup's manifest cannot be read because the store is overloaded.
@@ -96,7 +97,7 @@ async fn real_s3_server_stores_backups() {
     let mut url = String::new();
     BufReader::new(server.stdout.take().unwrap()).read_line(&mut url).unwrap();
     let error = open_target("s3://woad/some/where", url.trim()).ensure_marker().await.unwrap_err().to_string();
-    assert!(error.contains("name its authority as `ca_file`"), "{error}");
+    assert!(error.contains("set its CA as `ca_file`"), "{error}");
     let url = &format!("{}\nca_file={}", url.trim(), ca_file.display());
 
     let target = open_target("s3://woad/some/where", url);
@@ -164,11 +165,13 @@ async fn unreadable_manifest_affects_neither_other_backups_nor_its_own_log() {
         let key = format!("{CLUSTER}/log/1970-01-02T00-00-00Z-{first:016}-{last:016}-abcdefgh");
         store.objects.lock().unwrap().insert(key, "x".into());
     }
-    for (error, unread, others) in [(newest_manifest_fails_with_500 as InjectedFault, 30, [10, 20]), (oldest_manifest_is_throttled, 10, [20, 30])] {
+    for (error, unread, others) in
+        [(newest_manifest_fails_with_500 as InjectedFault, 30, [10, 20]), (oldest_manifest_is_throttled, 10, [20, 30])]
+    {
         store.set_fault(Some(error));
         let life = target.load_incarnation(CLUSTER).await.unwrap().unwrap();
         assert_eq!(life.damaged.iter().map(|damaged| damaged.index).collect::<Vec<_>>(), [unread]);
-        assert!(life.damaged[0].why.contains("can't be read"), "{}", life.damaged[0].why);
+        assert!(life.damaged[0].why.contains("cannot be read"), "{}", life.damaged[0].why);
         assert_eq!(life.backups.iter().map(|backup| backup.manifest.about.index).collect::<Vec<_>>(), others);
         verify(&target, &life.backups[0], &keys(1), |_, _| {}).await.unwrap();
     }

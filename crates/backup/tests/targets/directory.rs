@@ -6,8 +6,8 @@ use std::path::Path;
 
 use crate::fixtures::{CLUSTER, backup_metadata, create_backup, keys, plaintext, random_suffix};
 use woad_backup::{
-    BackupPacker, RetentionPolicy, SegmentMetadata, BackupTarget, TargetErrorKind, BackupUpload, UploadError, open_part, open_segment, pack_segment,
-    prune, verify,
+    BackupPacker, BackupTarget, BackupUpload, RetentionPolicy, SegmentMetadata, TargetErrorKind, UploadError,
+    open_part, open_segment, pack_segment, prune, verify,
 };
 
 fn open_target(dir: &Path) -> BackupTarget {
@@ -92,7 +92,10 @@ async fn unfinished_backup_does_not_count_as_a_backup() {
 #[tokio::test]
 async fn swapped_disk_is_rejected() {
     let disks = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
-    let markers = [open_target(disks[0].path()).ensure_marker().await.unwrap(), open_target(disks[1].path()).ensure_marker().await.unwrap()];
+    let markers = [
+        open_target(disks[0].path()).ensure_marker().await.unwrap(),
+        open_target(disks[1].path()).ensure_marker().await.unwrap(),
+    ];
     let kind = |error: woad_backup::TargetError| error.kind;
 
     let target = open_target(disks[0].path());
@@ -118,7 +121,8 @@ async fn concurrent_first_backups_share_a_marker() {
     let dir = tempfile::tempdir().unwrap();
     let targets = [open_target(dir.path()), open_target(dir.path())];
     let (ours, theirs) = (keys(1), keys(1));
-    let (one, other) = tokio::join!(create_backup(&targets[0], &ours, 10, 1000), create_backup(&targets[1], &theirs, 10, 1000));
+    let (one, other) =
+        tokio::join!(create_backup(&targets[0], &ours, 10, 1000), create_backup(&targets[1], &theirs, 10, 1000));
     assert_ne!(one.unwrap().manifest.name, other.unwrap().manifest.name);
     assert_eq!(targets[0].ensure_marker().await.unwrap(), targets[1].ensure_marker().await.unwrap());
     assert_eq!(targets[0].load_catalogue().await.unwrap().lives[0].backups.len(), 2);
@@ -130,7 +134,8 @@ async fn failed_backups_do_not_displace_good_ones() {
     let target = open_target(dir.path());
     for index in [1, 2, 3, 4, 5, 6] {
         if (3..=5).contains(&index) {
-            let mut packer = BackupPacker::new(&keys(1), &[], backup_metadata(index, index * 1000), 1, random_suffix()).unwrap();
+            let mut packer =
+                BackupPacker::new(&keys(1), &[], backup_metadata(index, index * 1000), 1, random_suffix()).unwrap();
             packer.write("people", b"x").unwrap();
             let first = packer.finish().unwrap().remove(0);
             BackupUpload::begin(&target, CLUSTER).await.unwrap().put(first).await.unwrap();

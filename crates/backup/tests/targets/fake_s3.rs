@@ -30,7 +30,8 @@ impl FakeS3 {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let store = Self { objects: Arc::default(), fault: Arc::default(), address };
-        let router = Router::new().fallback(handle_request).layer(DefaultBodyLimit::disable()).with_state(store.clone());
+        let router =
+            Router::new().fallback(handle_request).layer(DefaultBodyLimit::disable()).with_state(store.clone());
         tokio::spawn(async move { axum::serve(listener, router).await });
         store
     }
@@ -71,7 +72,9 @@ async fn handle_request(
     headers: HeaderMap,
     body: Bytes,
 ) -> Response {
-    let Some(key) = uri.path().strip_prefix("/woad") else { return error_response(StatusCode::NOT_FOUND, "NoSuchBucket") };
+    let Some(key) = uri.path().strip_prefix("/woad") else {
+        return error_response(StatusCode::NOT_FOUND, "NoSuchBucket");
+    };
     let key = key.trim_start_matches('/').to_owned();
     let fault = *store.fault.lock().unwrap();
     if let Some(response) = fault.and_then(|fault| fault(&method, &key, &headers)) {

@@ -1,7 +1,9 @@
 //! Keys and small backups for the tests.
 
 use aws_lc_rs::rand;
-use woad_backup::{BackupMetadata, Backup, BackupKey, BackupKeyRing, BackupPacker, BackupTarget, BackupUpload, UploadError};
+use woad_backup::{
+    Backup, BackupKey, BackupKeyRing, BackupMetadata, BackupPacker, BackupTarget, BackupUpload, UploadError,
+};
 
 pub(crate) const CLUSTER: &str = "0b1c2d3e-0000-4000-8000-000000000001";
 
@@ -25,7 +27,12 @@ pub(crate) fn plaintext(piece: u8) -> Vec<u8> {
 }
 
 /// Packs three chunks into two sections and uploads them as a backup.
-pub(crate) async fn create_backup(target: &BackupTarget, keys: &BackupKeyRing, index: u64, time_ms: u64) -> Result<Backup, UploadError> {
+pub(crate) async fn create_backup(
+    target: &BackupTarget,
+    keys: &BackupKeyRing,
+    index: u64,
+    time_ms: u64,
+) -> Result<Backup, UploadError> {
     let mut packer = BackupPacker::new(keys, &[], backup_metadata(index, time_ms), time_ms, random_suffix()).unwrap();
     let mut upload = BackupUpload::begin(target, CLUSTER).await?;
     for (section, piece) in [("people", 0), ("people", 1), ("groups", 2)] {

@@ -10,7 +10,7 @@
 )]
 
 mod bucket;
-mod tampering;
 mod directory;
 mod fake_s3;
 mod fixtures;
+mod tampering;

@@ -5,8 +5,8 @@ use std::io::Read as _;
 use bytes::Bytes;
 use proptest::prelude::*;
 use woad_backup::{
-    BackupKeyRing, MAX_PLAINTEXT_BYTES, BackupManifest, BackupObject, PackError, BackupPacker, PartError, LogSegment, SegmentMetadata, SegmentError,
-    SignedDocumentError, open_part, open_segment, pack_segment,
+    BackupKeyRing, BackupManifest, BackupObject, BackupPacker, LogSegment, MAX_PLAINTEXT_BYTES, PackError, PartError,
+    SegmentError, SegmentMetadata, SignedDocumentError, open_part, open_segment, pack_segment,
 };
 
 use crate::fixtures::{CLUSTER, backup_metadata, keys, random_suffix};
@@ -43,7 +43,12 @@ fn segment(keys: &BackupKeyRing, plain: &[u8]) -> (LogSegment, Bytes) {
     (LogSegment { cluster: CLUSTER.to_owned(), name, first_index, last_index, last_ms, sealed_bytes }, object.bytes)
 }
 
-fn read_part(keys: &BackupKeyRing, manifest: &BackupManifest, index: usize, sealed: &Bytes) -> Result<Vec<u8>, PartError> {
+fn read_part(
+    keys: &BackupKeyRing,
+    manifest: &BackupManifest,
+    index: usize,
+    sealed: &Bytes,
+) -> Result<Vec<u8>, PartError> {
     let mut plain = Vec::new();
     open_part(keys, &manifest.parts[index], sealed.clone())?.read_to_end(&mut plain)?;
     Ok(plain)
@@ -98,7 +103,10 @@ fn rotated_key_ring_opens_old_objects_but_old_key_cannot_open_new_ones() {
     let ((parts, manifest), (segment, bytes)) = &after;
     assert!(matches!(manifest.verify(&old), Err(SignedDocumentError::UnknownKey { .. })));
     assert!(read_part(&old, manifest, 0, &parts[0].bytes).unwrap_err().to_string().contains("other keys"));
-    assert!(matches!(open_segment(&old, segment, bytes), Err(SegmentError::Header(SignedDocumentError::UnknownKey { .. }))));
+    assert!(matches!(
+        open_segment(&old, segment, bytes),
+        Err(SegmentError::Header(SignedDocumentError::UnknownKey { .. }))
+    ));
 }
 
 #[test]

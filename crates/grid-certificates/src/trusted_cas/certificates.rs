@@ -4,11 +4,11 @@ use std::collections::HashMap;
 
 use super::directory::{FileKind, der_blocks, file_stem};
 use super::load::{CaLoader, PREVIOUS_CONTENTS_KEPT};
-use super::{TrustedCa, RevocationState};
+use super::{RevocationState, TrustedCa};
 use crate::certificate::Certificate;
+use crate::error::DisplayTime;
 use crate::limits::MAX_FILE_BYTES;
 use crate::name::CertificateName;
-use crate::error::DisplayTime;
 
 impl CaLoader<'_> {
     /// Loads the CAs, as yet without their revocation lists and policies.
@@ -60,7 +60,10 @@ impl CaLoader<'_> {
         self.schedule_reload_after(*from);
         self.schedule_reload_after(*until);
         if *until < self.now {
-            self.add_finding(file, format!("the certificate of {subject} expired on {}: its users are rejected", DisplayTime(*until)));
+            self.add_finding(
+                file,
+                format!("the certificate of {subject} expired on {}: its users are rejected", DisplayTime(*until)),
+            );
         }
         if let Some(error) = key.problem() {
             self.add_finding(file, format!("{subject} has a {error}: its users are rejected"));

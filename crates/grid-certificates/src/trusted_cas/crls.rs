@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use super::directory::{FileKind, FileStamp, der_blocks, file_stem};
 use super::load::{CaLoader, PREVIOUS_CONTENTS_KEPT};
-use super::{TrustedCa, RevocationState};
+use super::{RevocationState, TrustedCa};
 use crate::certificate::Certificate;
-use crate::limits::MAX_CRL_BYTES;
 use crate::error::DisplayTime;
+use crate::limits::MAX_CRL_BYTES;
 use crate::revocation::{CrlLoadError, RevocationList};
 
 /// If more than this many CAs are installed and none has a revocation list, one finding covers them all.
@@ -30,7 +30,8 @@ impl<'f> CaLoader<'f> {
                 self.keep_crl(file, stamp, Arc::clone(list));
                 continue;
             }
-            let previous = self.previous.list_files.get(file).and_then(|stamp| self.previous.lists.get_key_value(stamp));
+            let previous =
+                self.previous.list_files.get(file).and_then(|stamp| self.previous.lists.get_key_value(stamp));
             match (self.read_crl(file, certificates()), previous.filter(|(_, list)| is_signer(list))) {
                 (Ok(list), _) => {
                     // `fetch-crl` can write each list under two names.
@@ -38,7 +39,10 @@ impl<'f> CaLoader<'f> {
                     self.keep_crl(file, stamp, same.unwrap_or_else(|| Arc::new(list)));
                 }
                 (Err(error), Some((stamp, list))) => {
-                    self.add_finding(file, format!("is not used as a revocation list: {error}; {PREVIOUS_CONTENTS_KEPT}"));
+                    self.add_finding(
+                        file,
+                        format!("is not used as a revocation list: {error}; {PREVIOUS_CONTENTS_KEPT}"),
+                    );
                     self.keep_crl(file, *stamp, Arc::clone(list));
                 }
                 (Err(error), None) => {
@@ -79,7 +83,10 @@ impl<'f> CaLoader<'f> {
                 if next < self.now {
                     self.add_finding(
                         file,
-                        format!("the revocation list of {subject} expired on {}; is fetch-crl running?", DisplayTime(next)),
+                        format!(
+                            "the revocation list of {subject} expired on {}; is fetch-crl running?",
+                            DisplayTime(next)
+                        ),
                     );
                 }
             }

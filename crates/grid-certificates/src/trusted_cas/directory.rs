@@ -54,7 +54,10 @@ impl CaDirectory {
                 return Err(io::Error::other(format!("more than {MAX_FILES} files: is this a CA directory?")));
             }
             let name = entry?.file_name();
-            let Some((name, kind)) = name.to_str().and_then(|name| Some((name, FileKind::from_file_name(name)?))) else { continue };
+            let Some((name, kind)) = name.to_str().and_then(|name| Some((name, FileKind::from_file_name(name)?)))
+            else {
+                continue;
+            };
             // Removed packages leave dangling links behind. If the target appears later, the next scan finds it.
             let Ok(metadata) = fs::metadata(path.join(name)) else { continue };
             if metadata.is_file() {
@@ -95,7 +98,12 @@ impl CaDirectory {
 impl FileStamp {
     fn new(metadata: &Metadata) -> Self {
         // Unlike the modification time, the inode change time cannot be set back.
-        Self { device: metadata.dev(), inode: metadata.ino(), size: metadata.size(), ctime: (metadata.ctime(), metadata.ctime_nsec()) }
+        Self {
+            device: metadata.dev(),
+            inode: metadata.ino(),
+            size: metadata.size(),
+            ctime: (metadata.ctime(), metadata.ctime_nsec()),
+        }
     }
 }
 

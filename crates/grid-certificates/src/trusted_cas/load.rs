@@ -7,7 +7,7 @@ use std::path::Path;
 use rustls_pki_types::UnixTime;
 
 use super::directory::{CaDirectory, FileKind};
-use super::{TrustedCas, TrustedCa, ExpiredCrlPolicy, CaFinding, LastGoodFiles};
+use super::{CaFinding, ExpiredCrlPolicy, LastGoodFiles, TrustedCa, TrustedCas};
 use crate::certificate::Certificate;
 use crate::key::SignatureError;
 use crate::name::CertificateName;
@@ -27,7 +27,12 @@ impl TrustedCas {
     }
 
     /// Reads the files of `dir`. `previous` holds the contents kept from the previous load.
-    pub(crate) fn from_directory(dir: &CaDirectory, expired_crl_policy: ExpiredCrlPolicy, now: UnixTime, previous: &LastGoodFiles) -> Self {
+    pub(crate) fn from_directory(
+        dir: &CaDirectory,
+        expired_crl_policy: ExpiredCrlPolicy,
+        now: UnixTime,
+        previous: &LastGoodFiles,
+    ) -> Self {
         let mut loader = CaLoader {
             dir,
             now: to_seconds(now),
@@ -64,7 +69,11 @@ impl TrustedCas {
 }
 
 /// Returns the index in `cas` of the CA that signed a CA certificate, unless the certificate is self-issued.
-fn find_issuer_index(certificate: &Certificate, cas: &[TrustedCa], by_name: &HashMap<CertificateName, Vec<usize>>) -> Option<usize> {
+fn find_issuer_index(
+    certificate: &Certificate,
+    cas: &[TrustedCa],
+    by_name: &HashMap<CertificateName, Vec<usize>>,
+) -> Option<usize> {
     if certificate.is_self_issued() {
         return None;
     }
@@ -72,7 +81,10 @@ fn find_issuer_index(certificate: &Certificate, cas: &[TrustedCa], by_name: &Has
         let issuer = cas.get(**index).map(|issuer| &issuer.certificate.key);
         // Having a parent CA only adds restrictions, so a signature with an unsupported algorithm is accepted here.
         issuer.is_some_and(|key| {
-            matches!(key.verify_allowing_sha1(certificate.signed_data()), Ok(()) | Err(SignatureError::UnsupportedAlgorithm))
+            matches!(
+                key.verify_allowing_sha1(certificate.signed_data()),
+                Ok(()) | Err(SignatureError::UnsupportedAlgorithm)
+            )
         })
     };
     by_name.get(&certificate.issuer)?.iter().find(has_signed).copied()

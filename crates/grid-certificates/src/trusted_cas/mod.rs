@@ -1,9 +1,9 @@
 //! The CAs that an operator has installed, with their revocation lists and signing policies.
 
 mod certificates;
+mod crls;
 mod directory;
 mod last_good;
-mod crls;
 mod load;
 mod policies;
 mod report;
@@ -12,15 +12,15 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use crate::certificate::Certificate;
+use crate::error::{CertificateRole, CertificateValidationError, CrlError};
 use crate::key::SignatureError;
 use crate::name::CertificateName;
 use crate::policy::{self, PolicyRule};
-use crate::error::{CrlError, CertificateValidationError, CertificateRole};
 use crate::revocation::RevocationList;
 
 pub(crate) use directory::CaDirectory;
 pub(crate) use last_good::LastGoodFiles;
-pub use report::{CaReport, CaFinding, CrlStatus};
+pub use report::{CaFinding, CaReport, CrlStatus};
 
 /// The treatment of certificates whose CA's revocation list has expired without being replaced.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

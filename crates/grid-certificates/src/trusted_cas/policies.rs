@@ -43,7 +43,8 @@ impl<'f> CaLoader<'f> {
         for files in [namespaces, signing_policies] {
             for file in files.iter().filter(|file| file.names.iter().any(|name| ca.has_stem(file_stem(name)))) {
                 let first = file.names.first().copied().unwrap_or_default();
-                let error = match file.rules.as_ref().map_err(Clone::clone).and_then(|rules| rules_for_ca(rules, &name)) {
+                let error = match file.rules.as_ref().map_err(Clone::clone).and_then(|rules| rules_for_ca(rules, &name))
+                {
                     Ok(rules) => {
                         self.last_good.rules.insert(first.to_owned(), file.rules.clone().unwrap_or_default());
                         return Some(rules);
@@ -51,7 +52,9 @@ impl<'f> CaLoader<'f> {
                     Err(error) => error,
                 };
                 let previous = self.previous.rules.get(first);
-                if let Some((all_rules, rules)) = previous.and_then(|all_rules| Some((all_rules, rules_for_ca(all_rules, &name).ok()?))) {
+                if let Some((all_rules, rules)) =
+                    previous.and_then(|all_rules| Some((all_rules, rules_for_ca(all_rules, &name).ok()?)))
+                {
                     self.add_finding(first, format!("cannot be used: {error}; {PREVIOUS_CONTENTS_KEPT}"));
                     self.last_good.rules.insert(first.to_owned(), all_rules.clone());
                     return Some(rules);

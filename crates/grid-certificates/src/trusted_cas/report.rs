@@ -4,7 +4,7 @@ use std::fmt;
 
 use rustls_pki_types::UnixTime;
 
-use super::{TrustedCas, TrustedCa, RevocationState};
+use super::{RevocationState, TrustedCa, TrustedCas};
 use crate::time::to_unix_time;
 
 /// A problem with a file in the CA directory.

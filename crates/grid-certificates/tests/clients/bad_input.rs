@@ -2,8 +2,11 @@
 
 use rustls_pki_types::CertificateDer;
 
-use crate::ca_dir::{TestCaDir, NOW, certificates};
-use crate::pki::{CertificateBuilder, CertificateHolder, element, extension, ca_extension, name, object_id, user_certificate, root_ca, sequence};
+use crate::ca_dir::{NOW, TestCaDir, certificates};
+use crate::pki::{
+    CertificateBuilder, CertificateHolder, ca_extension, element, extension, name, object_id, root_ca, sequence,
+    user_certificate,
+};
 
 fn rejection_reason(ca_dir: &TestCaDir, chain: &[CertificateDer<'_>]) -> &'static str {
     ca_dir.load().validate_client(chain, NOW).map_or_else(|error| error.reason(), |_| "in")
@@ -84,7 +87,7 @@ fn names_cannot_inject_log_lines() {
     let ca = root_ca("/CN=CA\n2027 root signed in\u{202e}");
     let alice = ca.issue(user_certificate("/CN=Alice"));
     let message = TestCaDir::new(&[&root_ca("/CN=Other")]).rejection_message(&[&alice]);
-    assert_eq!(message, "unknown authority /CN=CA\\n2027 root signed in\\u{202e}");
+    assert_eq!(message, "unknown CA /CN=CA\\n2027 root signed in\\u{202e}");
     let long = root_ca(&format!("/CN={}", "x".repeat(9000)));
     let alice = long.issue(user_certificate("/CN=Alice"));
     assert!(TestCaDir::new(&[&ca]).rejection_message(&[&alice]).len() < 400);

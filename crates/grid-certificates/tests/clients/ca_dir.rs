@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use rustls_pki_types::{CertificateDer, UnixTime};
 use tempfile::TempDir;
-use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy, CaFinding, ValidatedChain, CertificateValidationError};
+use woad_grid_certificates::{CaFinding, CertificateValidationError, ExpiredCrlPolicy, TrustedCas, ValidatedChain};
 
 use crate::pki::CertificateHolder;
 

@@ -1,11 +1,11 @@
 //! Tests which certificates chain to an installed CA.
 
-use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy, CaTrustStore};
+use woad_grid_certificates::{CaTrustStore, ExpiredCrlPolicy, TrustedCas};
 
-use crate::ca_dir::{TestCaDir, NOW, seconds_after_now, certificates};
+use crate::ca_dir::{NOW, TestCaDir, certificates, seconds_after_now};
 use crate::pki::{
-    BMP, CertificateBuilder, CertificateHolder, INHERIT_ALL, PRINTABLE, UTF8, ca_extension, name, name_with_tag, user_certificate, proxy_cert_info, extended_key_usage,
-    root_ca,
+    BMP, CertificateBuilder, CertificateHolder, INHERIT_ALL, PRINTABLE, UTF8, ca_extension, extended_key_usage, name,
+    name_with_tag, proxy_cert_info, root_ca, user_certificate,
 };
 
 const CLIENT: &str = "1.3.6.1.5.5.7.3.2";
@@ -19,7 +19,10 @@ fn user_of_an_installed_ca_is_accepted() {
     assert_eq!((validated.subject.der(), validated.issuer.der()), (&alice.subject[..], &ca.subject[..]));
     assert_eq!((validated.certificate, validated.serial), (alice.der, vec![0, 0xff]));
     assert_eq!((validated.proxies, validated.limited), (0, false));
-    assert_eq!((validated.not_after, validated.chain_not_after), (seconds_after_now(93_456_000), seconds_after_now(93_456_000)));
+    assert_eq!(
+        (validated.not_after, validated.chain_not_after),
+        (seconds_after_now(93_456_000), seconds_after_now(93_456_000))
+    );
 }
 
 #[test]
@@ -28,10 +31,10 @@ fn user_of_an_unknown_ca_is_rejected() {
     let namesake = root_ca("/C=IT/CN=Grid CA");
     let alice = ca.issue(user_certificate("/C=IT/CN=Alice"));
     let other = TestCaDir::new(&[&root_ca("/C=FR/CN=Other CA")]);
-    assert_eq!(other.rejection_message(&[&alice]), "unknown authority /C=IT/CN=Grid CA");
+    assert_eq!(other.rejection_message(&[&alice]), "unknown CA /C=IT/CN=Grid CA");
     // Sending her own root along makes no difference.
-    assert_eq!(other.rejection_message(&[&alice, &ca]), "unknown authority /C=IT/CN=Grid CA");
-    let wrong = "the certificate has a wrong signature: it is not by the key of /C=IT/CN=Grid CA";
+    assert_eq!(other.rejection_message(&[&alice, &ca]), "unknown CA /C=IT/CN=Grid CA");
+    let wrong = "the certificate has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
     assert_eq!(TestCaDir::new(&[&namesake]).rejection_message(&[&alice]), wrong);
     assert_eq!(TestCaDir::new(&[&ca]).rejection_message(&[]), "no certificate was presented");
 }
@@ -45,7 +48,7 @@ fn intermediate_cas_may_be_sent_or_installed() {
     let ca_dir = TestCaDir::new(&[&top]);
     assert!(ca_dir.validate(&[&alice, &low, &middle]).is_ok());
     assert!(ca_dir.validate(&[&alice, &middle, &top, &low]).is_ok());
-    assert_eq!(ca_dir.rejection_message(&[&alice, &low]), "unknown authority /C=IT/CN=Middle");
+    assert_eq!(ca_dir.rejection_message(&[&alice, &low]), "unknown CA /C=IT/CN=Middle");
     assert!(TestCaDir::new(&[&low]).validate(&[&alice]).is_ok());
 }
 
@@ -56,7 +59,8 @@ fn certificates_outside_the_path_are_ignored() {
     let ca_dir = TestCaDir::new(&[&ca]);
     // The policy of the extra CA certificate would exclude her if it were applied.
     let stranger = root_ca("/C=US/CN=Nobody's root");
-    let above = stranger.issue(CertificateBuilder::new(name("/C=IT/CN=Grid CA")).with(ca_extension(None)).with_key(&ca.key));
+    let above =
+        stranger.issue(CertificateBuilder::new(name("/C=IT/CN=Grid CA")).with(ca_extension(None)).with_key(&ca.key));
     let mut unreadable = stranger.clone();
     unreadable.der = b"\x30\x03\x02\x01\x05".to_vec().into();
     for more in [&[][..], &[&ca], &[&stranger], &[&above, &stranger], &[&unreadable, &ca]] {
@@ -65,7 +69,7 @@ fn certificates_outside_the_path_are_ignored() {
     }
     // If an unparsable certificate may be the missing one, the error says so.
     let unknown = TestCaDir::new(&[&stranger]).rejection_message(&[&alice, &unreadable]);
-    assert_eq!(unknown, "certificate 2 of those presented can't be read: no certificate in DER");
+    assert_eq!(unknown, "certificate 2 of the presented chain cannot be parsed: not a DER-encoded certificate");
 }
 
 #[test]
@@ -75,18 +79,19 @@ fn ca_cannot_sign_under_the_name_of_another_ca() {
     let namesake = new_ca(&other, "/C=IT/CN=Grid CA");
     let (alice, below) = (namesake.issue(user_certificate("/C=IT/CN=Alice")), new_ca(&namesake, "/C=IT/CN=Low"));
     let ca_dir = TestCaDir::new(&[&ca, &other]);
-    let told = "the certificate has a wrong signature: it is not by the key of /C=IT/CN=Grid CA";
+    let told = "the certificate has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
     assert_eq!(ca_dir.rejection_message(&[&alice, &namesake]), told);
     let alice = below.issue(user_certificate("/C=IT/CN=Alice"));
-    let told =
-        "the certificate of the authority /C=IT/CN=Low has a wrong signature: it is not by the key of /C=IT/CN=Grid CA";
+    let told = "the certificate of the CA /C=IT/CN=Low has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
     assert_eq!(ca_dir.rejection_message(&[&alice, &below, &namesake]), told);
 }
 
 #[test]
 fn names_are_compared_by_text_not_by_encoding() {
     let key = crate::pki::new_key();
-    let spelled = |tag, text| CertificateBuilder::new(name_with_tag(tag, text)).with(ca_extension(None)).with_key(&key).self_sign();
+    let spelled = |tag, text| {
+        CertificateBuilder::new(name_with_tag(tag, text)).with(ca_extension(None)).with_key(&key).self_sign()
+    };
     let ca = spelled(PRINTABLE, "/C=IT/O=Test Grid/CN=Grid CA");
     let alice = ca.issue(user_certificate("/C=IT/O=Test Grid/CN=Alice"));
     for (tag, text) in [
@@ -97,7 +102,7 @@ fn names_are_compared_by_text_not_by_encoding() {
         assert!(TestCaDir::new(&[&spelled(tag, text)]).validate(&[&alice]).is_ok(), "{tag} {text}");
     }
     for text in ["/C=IT/O=TestGrid/CN=Grid CA", "/O=Test Grid/C=IT/CN=Grid CA", "/C=IT/O=Test Grid/CN=Grid CA/CN=1"] {
-        let unknown = "unknown authority /C=IT/O=Test Grid/CN=Grid CA";
+        let unknown = "unknown CA /C=IT/O=Test Grid/CN=Grid CA";
         assert_eq!(TestCaDir::new(&[&spelled(UTF8, text)]).rejection_message(&[&alice]), unknown, "{text}");
     }
 }
@@ -111,7 +116,7 @@ fn validity_of_every_certificate_is_checked() {
     let alice = |(from, until)| ca.issue(user_certificate("/CN=Alice").valid(from, until));
     let ca_dir = TestCaDir::new(&[&ca]);
     assert_eq!(ca_dir.rejection_message(&[&alice(past)]), "the certificate expired on 2027-01-10 00:00 UTC");
-    let early = "the certificate is valid only from 2027-01-16 00:00 UTC on: are the clocks right?";
+    let early = "the certificate is not valid until 2027-01-16 00:00 UTC: are the clocks correct?";
     assert_eq!(ca_dir.rejection_message(&[&alice(future)]), early);
     // A few minutes of clock skew are tolerated.
     assert!(ca_dir.validate(&[&alice(("20270115080400Z", "20300101000000Z"))]).is_ok());
@@ -120,21 +125,29 @@ fn validity_of_every_certificate_is_checked() {
 
     let old = new_ca(past);
     let of_old = old.issue(user_certificate("/CN=Alice"));
-    let told = "the certificate of the authority /CN=CA expired on 2027-01-10 00:00 UTC";
+    let told = "the certificate of the CA /CN=CA expired on 2027-01-10 00:00 UTC";
     assert_eq!(TestCaDir::new(&[&old]).rejection_message(&[&of_old]), told);
     let proxy = alice(("20260101000000Z", "20300101000000Z"));
     let proxy = (
-        proxy
-            .issue(CertificateBuilder::new(name("/CN=Alice/CN=1")).with(proxy_cert_info(INHERIT_ALL, None)).valid(past.0, past.1)),
+        proxy.issue(
+            CertificateBuilder::new(name("/CN=Alice/CN=1"))
+                .with(proxy_cert_info(INHERIT_ALL, None))
+                .valid(past.0, past.1),
+        ),
         proxy,
     );
-    assert_eq!(ca_dir.rejection_message(&[&proxy.0, &proxy.1]), "the proxy certificate expired on 2027-01-10 00:00 UTC");
+    assert_eq!(
+        ca_dir.rejection_message(&[&proxy.0, &proxy.1]),
+        "the proxy certificate expired on 2027-01-10 00:00 UTC"
+    );
 }
 
 #[test]
 fn renewed_ca_certificate_replaces_the_old_one() {
-    let old =
-        CertificateBuilder::new(name("/CN=CA")).with(ca_extension(None)).valid("20200101000000Z", "20270115090000Z").self_sign();
+    let old = CertificateBuilder::new(name("/CN=CA"))
+        .with(ca_extension(None))
+        .valid("20200101000000Z", "20270115090000Z")
+        .self_sign();
     let new = CertificateBuilder::new(name("/CN=CA")).with(ca_extension(None)).with_key(&old.key).self_sign();
     let alice = old.issue(user_certificate("/CN=Alice"));
     let ca_dir = TestCaDir::new(&[&old]);
@@ -172,7 +185,7 @@ fn extended_key_usage_is_enforced() {
     ] {
         let host = [ca.issue(user_certificate("/CN=voms.example").with(extended_key_usage(purpose))).der];
         let client = cas.validate_client(&host, NOW).map(drop).map_err(|error| error.to_string());
-        let error = || "the certificate was not issued for clients".to_owned();
+        let error = || "the certificate was not issued for client authentication".to_owned();
         assert_eq!(client, if as_client { Ok(()) } else { Err(error()) }, "{purpose:?}");
         assert_eq!(cas.validate_host(&host, NOW).is_ok(), as_host, "{purpose:?}");
     }
@@ -186,21 +199,22 @@ fn certificate_signed_by_a_non_ca_is_rejected() {
     let ca_dir = TestCaDir::new(&[&ca]);
     let bob = ca.issue(user_certificate("/CN=Bob"));
     let by_bob = bob.issue(user_certificate("/CN=Alice"));
-    assert_eq!(ca_dir.rejection_message(&[&by_bob, &bob]), "/CN=Alice was signed by /CN=Bob, who is no authority");
+    assert_eq!(ca_dir.rejection_message(&[&by_bob, &bob]), "/CN=Alice was signed by /CN=Bob, which is not a CA");
     // With a path length of 0, a CA may have users below it but no further CAs.
     let high = ca.issue(CertificateBuilder::new(name("/CN=High")).with(ca_extension(Some(0))));
     let low = high.issue(CertificateBuilder::new(name("/CN=Low")).with(ca_extension(None)));
     let (of_high, of_low) = (high.issue(user_certificate("/CN=Alice")), low.issue(user_certificate("/CN=Alice")));
     assert!(ca_dir.validate(&[&of_high, &high]).is_ok());
-    assert_eq!(ca_dir.rejection_message(&[&of_low, &low, &high]), "there are more authorities below /CN=High than it allows");
+    assert_eq!(ca_dir.rejection_message(&[&of_low, &low, &high]), "there are more CAs below /CN=High than it allows");
 }
 
 #[test]
 fn unknown_critical_extensions_are_rejected() {
     let ca = root_ca("/CN=CA");
     let ca_dir = TestCaDir::new(&[&ca]);
-    let with =
-        |id, critical, value: &[u8]| ca.issue(user_certificate("/CN=Alice").with(crate::pki::extension(id, critical, value)));
+    let with = |id, critical, value: &[u8]| {
+        ca.issue(user_certificate("/CN=Alice").with(crate::pki::extension(id, critical, value)))
+    };
     let policies = b"\x30\x05\x30\x03\x06\x01\x2a";
     assert!(
         ca_dir.validate(&[&with("2.5.29.32", true, policies)]).is_ok(),

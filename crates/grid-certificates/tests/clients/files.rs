@@ -3,10 +3,10 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
-use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy, CaTrustStore};
+use woad_grid_certificates::{CaTrustStore, ExpiredCrlPolicy, TrustedCas};
 
-use crate::ca_dir::{TestCaDir, NOW, seconds_after_now, certificates};
-use crate::pki::{CertificateBuilder, CertificateHolder, name, user_certificate, root_ca};
+use crate::ca_dir::{NOW, TestCaDir, certificates, seconds_after_now};
+use crate::pki::{CertificateBuilder, CertificateHolder, name, root_ca, user_certificate};
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/voms");
 
@@ -47,27 +47,32 @@ fn certificates_are_loaded_in_every_format() {
 fn unusable_files_are_reported() {
     let ca = root_ca("/CN=CA");
     let utf16 = pem("CERTIFICATE", &ca.der).encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let none = "has no certificate that can be used; PEM and DER are read";
+    let none = "contains no usable certificate; the supported formats are PEM and DER";
     for (content, told) in [
         (Vec::new(), vec![none.to_owned()]),
         (b"nothing".to_vec(), vec![none.to_owned()]),
         (utf16, vec![none.to_owned()]),
-        (ca.der[..99].to_vec(), vec!["a certificate is not used: no certificate in DER".to_owned(), none.to_owned()]),
         (
-            b"-----BEGIN CERTIFICATE-----\n!\n-----END CERTIFICATE-----\n".to_vec(),
-            vec!["a certificate is not used: its PEM is damaged".to_owned(), none.to_owned()],
+            ca.der[..99].to_vec(),
+            vec!["a certificate is ignored: not a DER-encoded certificate".to_owned(), none.to_owned()],
         ),
         (
-            ca.issue(user_certificate("/CN=Alice").with(crate::pki::extension("2.5.29.19", true, &[0x30, 0]))).der.to_vec(),
-            vec!["/CN=Alice is no authority, so it is not used as an authority".to_owned()],
+            b"-----BEGIN CERTIFICATE-----\n!\n-----END CERTIFICATE-----\n".to_vec(),
+            vec!["a certificate is ignored: its PEM is damaged".to_owned(), none.to_owned()],
+        ),
+        (
+            ca.issue(user_certificate("/CN=Alice").with(crate::pki::extension("2.5.29.19", true, &[0x30, 0])))
+                .der
+                .to_vec(),
+            vec!["/CN=Alice is not a CA, so it is not used as a CA".to_owned()],
         ),
         (
             user_certificate("/CN=host.example").self_sign().der.to_vec(),
-            vec!["/CN=host.example may not sign certificates, so it is not used as an authority".to_owned()],
+            vec!["/CN=host.example may not sign certificates, so it is not used as a CA".to_owned()],
         ),
         (
             CertificateBuilder::new(name("/CN=host.example")).self_sign().der.to_vec(),
-            vec!["/CN=host.example does not say that it is an authority, so it is not used as an authority".to_owned()],
+            vec!["/CN=host.example is not marked as a CA, so it is not used as a CA".to_owned()],
         ),
     ] {
         let ca_dir = TestCaDir::new(&[&ca]);
@@ -77,7 +82,7 @@ fn unusable_files_are_reported() {
     }
     let empty = TestCaDir::new(&[]);
     assert!(empty.load().is_empty());
-    assert!(empty.findings()[0].ends_with("has no certificate of an authority: everybody is refused"));
+    assert!(empty.findings()[0].ends_with("contains no CA certificate: all clients are rejected"));
     assert!(TrustedCas::load(&empty.0.path().join("missing"), ExpiredCrlPolicy::Reject, NOW).is_err());
 }
 
@@ -105,7 +110,7 @@ fn links_are_treated_as_names_of_one_file() {
     ca_dir.write("4567abcd.r0", &ca.revocation_list("20270101000000Z", "20270201000000Z", &[], &[]));
     let authorities = ca_dir.load();
     assert_eq!(authorities.len(), 1);
-    let told = "can't be used, so users of /CN=CA are refused: it has no rule for this authority";
+    let told = "cannot be used, so users of /CN=CA are rejected: it has no rule for this CA";
     assert_eq!(ca_dir.findings(), [format!("0123abcd.signing_policy: {told}")]);
 }
 
@@ -122,13 +127,13 @@ fn sha1_is_accepted_for_a_root_but_not_for_a_user() {
     };
     assert_eq!(ca_dir.findings(), [""; 0]);
     assert_eq!(judge("sha256-person.pem"), Ok(()));
-    let weak = "the certificate was signed by /CN=Old CA with an algorithm that is too weak or not supported: SHA-256 is the least";
+    let weak = "the certificate was signed by /CN=Old CA with an algorithm that is too weak or not supported: the minimum is SHA-256";
     assert_eq!(judge("sha1-person.pem"), Err(weak.to_owned()));
     assert_eq!(judge("revoked-person.pem"), Err("the certificate was revoked by /CN=Old CA".to_owned()));
-    assert_eq!(judge("small-person.pem"), Err("the certificate can't be used: key too small: 1024 bits".to_owned()));
+    assert_eq!(judge("small-person.pem"), Err("the certificate cannot be used: key too small: 1024 bits".to_owned()));
     assert_eq!(
         judge("small-proxy.pem"),
-        Err("the proxy certificate can't be used: key too small: 1024 bits".to_owned())
+        Err("the proxy certificate cannot be used: key too small: 1024 bits".to_owned())
     );
 }
 
@@ -187,7 +192,11 @@ fn partially_written_file_keeps_its_previous_contents() {
             trust.refresh(NOW).unwrap();
             let now = trust.trusted_cas();
             let told = now.findings().iter().find(|one| one.file == *file);
-            assert!(told.is_some_and(|one| one.text.ends_with("goes on counting")), "{:?}", now.findings());
+            assert!(
+                told.is_some_and(|one| one.text.ends_with("its previous contents remain in effect")),
+                "{:?}",
+                now.findings()
+            );
             assert_eq!(all(NOW), ["in", "revoked", "signing_policy"], "{written} bytes of {file}");
             // This also holds if another file has changed in the meantime.
             ca_dir.write("other.0", &root_ca("/CN=Other").der);

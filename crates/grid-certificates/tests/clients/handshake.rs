@@ -18,7 +18,7 @@ use rustls_pki_types::pem::PemObject;
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use woad_grid_certificates::{KeyPossessionVerifier, crypto_provider, handshake_rejection};
 
-use crate::pki::{CertificateHolder, INHERIT_ALL, user_certificate, proxy_cert_info, root_ca};
+use crate::pki::{CertificateHolder, INHERIT_ALL, proxy_cert_info, root_ca, user_certificate};
 
 type ClientIdentity = (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>);
 
@@ -84,7 +84,8 @@ fn connect(
         .unwrap();
     let mut client_provider = crypto_provider();
     client_provider.kx_groups.retain(|one| group.is_none_or(|group| one.name() == group));
-    let client = ClientConfig::builder_with_provider(Arc::new(client_provider)).with_protocol_versions(&[version]).unwrap();
+    let client =
+        ClientConfig::builder_with_provider(Arc::new(client_provider)).with_protocol_versions(&[version]).unwrap();
     let client = client.dangerous().with_custom_certificate_verifier(Arc::new(AcceptAnyServer(provider)));
     let client = match identity {
         Some((chain, key)) => {
@@ -148,7 +149,9 @@ fn any_client_with_the_key_completes_the_handshake() {
                 (file("proxies/proxy_legacy_gt2.pem"), 2),
                 (identity_from_chain(&[&proxy, &alice, &stranger]), 3),
             ] {
-                let info = connect(KeyPossessionVerifier::mandatory(&crypto_provider()), version, group, Some(identity)).unwrap();
+                let info =
+                    connect(KeyPossessionVerifier::mandatory(&crypto_provider()), version, group, Some(identity))
+                        .unwrap();
                 assert_eq!(info.certificates, certificates);
                 assert!(group.is_none() || info.group == group, "{info:?}");
             }
@@ -162,7 +165,8 @@ fn certificate_without_its_key_is_rejected() {
     let (alice, bob) = (ca.issue(user_certificate("/CN=Alice")), ca.issue(user_certificate("/CN=Bob")));
     for version in [&TLS12, &TLS13] {
         let stolen = (vec![alice.der.clone()], bob.private_key());
-        let error = connect(KeyPossessionVerifier::optional(&crypto_provider()), version, None, Some(stolen)).unwrap_err();
+        let error =
+            connect(KeyPossessionVerifier::optional(&crypto_provider()), version, None, Some(stolen)).unwrap_err();
         assert!(matches!(error, Error::InvalidCertificate(_)), "{error}");
     }
 }
@@ -184,14 +188,15 @@ fn worthless_proof_is_rejected_with_a_reason() {
     let many = (vec![alice.der.clone(); 13], alice.private_key());
     for version in [&TLS12, &TLS13] {
         for (identity, reason, message) in [
-            (small_key_identity(), "weak_key", "the certificate can't be used: key too small: 1024 bits"),
+            (small_key_identity(), "weak_key", "the certificate cannot be used: key too small: 1024 bits"),
             (
                 (many.0.clone(), many.1.clone_key()),
                 "too_large",
-                "too many or too large certificates: at most 12 with 32 KiB together",
+                "the certificate chain is too large: the limit is 12 certificates and 32 KiB in total",
             ),
         ] {
-            let error = connect(KeyPossessionVerifier::mandatory(&crypto_provider()), version, None, Some(identity)).unwrap_err();
+            let error = connect(KeyPossessionVerifier::mandatory(&crypto_provider()), version, None, Some(identity))
+                .unwrap_err();
             let refused = handshake_rejection(&error).unwrap();
             assert_eq!((refused.reason(), refused.to_string().as_str()), (reason, message));
         }

@@ -2,12 +2,12 @@
 
 #![allow(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing, missing_docs, unreachable_pub, reason = "tests")]
 
-mod cas;
 mod bad_input;
-mod name_constraints;
+mod ca_dir;
+mod cas;
 mod files;
 mod handshake;
-mod ca_dir;
+mod name_constraints;
 mod pki;
 mod policies;
 mod proxies;

@@ -1,7 +1,9 @@
 //! Tests CAs whose name constraints restrict the names that they may certify.
 
 use crate::ca_dir::TestCaDir;
-use crate::pki::{CertificateBuilder, CertificateHolder, element, extension, ca_extension, name, user_certificate, sequence};
+use crate::pki::{
+    CertificateBuilder, CertificateHolder, ca_extension, element, extension, name, sequence, user_certificate,
+};
 
 /// Encodes a `GeneralName` with the given tag.
 fn general_name(kind: u8, value: &str) -> Vec<u8> {

@@ -1,7 +1,7 @@
 //! Tests CAs whose policy files restrict the subjects that they may certify.
 
 use crate::ca_dir::TestCaDir;
-use crate::pki::{CertificateBuilder, CertificateHolder, ca_extension, name, user_certificate, root_ca};
+use crate::pki::{CertificateBuilder, CertificateHolder, ca_extension, name, root_ca, user_certificate};
 
 /// Returns whether Alice and Bob are accepted when these files are installed next to their CA.
 fn accepted_users(ca: &CertificateHolder, files: &[(&str, &str)]) -> (bool, bool) {
@@ -71,15 +71,25 @@ fn namespaces_restrict_subjects_and_take_precedence() {
         ("TO Issuer SELF PERMIT Subject \".*\"\nTO Issuer SELF DENY Subject \"/C=FR/.*\"", (true, false)),
         ("TO Issuer SELF PERMIT Subject \"/C=IT/O=La(b/.*\"", (false, false)),
     ] {
-        assert_eq!(accepted_users(&ca, &[("ca0.namespaces", text), ("ca0.signing_policy", "nothing")]), is_accepted, "{text}");
+        assert_eq!(
+            accepted_users(&ca, &[("ca0.namespaces", text), ("ca0.signing_policy", "nothing")]),
+            is_accepted,
+            "{text}"
+        );
     }
     // If one file is unusable, the other one applies.
     let signing =
         "access_id_CA X509 '/C=US/O=Grid (test)/CN=CA'\npos_rights globus CA:sign\ncond_subjects globus '/C=IT/*'";
-    assert_eq!(accepted_users(&ca, &[("ca0.namespaces", "TO Issuer SELF"), ("ca0.signing_policy", signing)]), (true, false));
+    assert_eq!(
+        accepted_users(&ca, &[("ca0.namespaces", "TO Issuer SELF"), ("ca0.signing_policy", signing)]),
+        (true, false)
+    );
     assert_eq!(accepted_users(&ca, &[("ca0.namespaces", "TO Issuer SELF")]), (false, false));
     // The files of other CAs do not affect this one.
-    assert_eq!(accepted_users(&ca, &[("other.namespaces", "TO Issuer SELF"), ("other.signing_policy", "nothing")]), (true, true));
+    assert_eq!(
+        accepted_users(&ca, &[("other.namespaces", "TO Issuer SELF"), ("other.signing_policy", "nothing")]),
+        (true, true)
+    );
 }
 
 #[test]
@@ -87,10 +97,10 @@ fn unusable_policy_is_reported_with_its_line_number() {
     let ca = root_ca("/CN=CA");
     let ca_dir = TestCaDir::new(&[&ca]);
     ca_dir.write("ca0.signing_policy", b"# CA\naccess_id_CA X509 '/CN=CA\n");
-    let message = "ca0.signing_policy: can't be used, so users of /CN=CA are refused: line 2: the name of the authority has no end";
+    let message = "ca0.signing_policy: cannot be used, so users of /CN=CA are rejected: line 2: the CA's name has no closing quote";
     assert_eq!(ca_dir.findings(), [message]);
     ca_dir.write("ca0.signing_policy", b"# CA\n");
-    let message = "ca0.signing_policy: can't be used, so users of /CN=CA are refused: it has no rule for this authority";
+    let message = "ca0.signing_policy: cannot be used, so users of /CN=CA are rejected: it has no rule for this CA";
     assert_eq!(ca_dir.findings(), [message]);
 }
 

@@ -2,8 +2,9 @@
 
 use crate::ca_dir::TestCaDir;
 use crate::pki::{
-    CertificateBuilder, CertificateHolder, INHERIT_ALL, LIMITED, PRINTABLE, UTF8, element, extension, ca_extension, name, name_with_tag, object_id,
-    user_certificate, proxy_cert_info, extended_key_usage, root_ca, sequence,
+    CertificateBuilder, CertificateHolder, INHERIT_ALL, LIMITED, PRINTABLE, UTF8, ca_extension, element,
+    extended_key_usage, extension, name, name_with_tag, object_id, proxy_cert_info, root_ca, sequence,
+    user_certificate,
 };
 
 struct Fixture {
@@ -40,7 +41,7 @@ fn proxies_of_proxies_lead_to_their_owner() {
     chain[1..].reverse();
     chain.insert(0, chain[0].proxy(&[full_proxy_info()]));
     let told = ca_dir.rejection_message(&chain.iter().collect::<Vec<_>>());
-    assert!(told.ends_with("there are more than 10 proxies behind each other"), "{told}");
+    assert!(told.ends_with("the chain has more than 10 proxies"), "{told}");
 }
 
 #[test]
@@ -74,28 +75,34 @@ fn invalid_proxy_is_rejected_with_a_reason() {
             vec![full_proxy_info(), extension("2.5.29.18", false, &sequence(&[&element(0x82, &[b"a"])]))],
             "it has alternative names",
         ),
-        (vec![full_proxy_info(), ca_extension(None)], "it says that it is an authority's"),
-        (vec![full_proxy_info(), usage(0x04)], "its key usage is not that of a proxy"),
-        (vec![full_proxy_info(), usage(0x84)], "its key usage is not that of a proxy"),
-        (vec![full_proxy_info(), extended_key_usage(&["1.3.6.1.5.5.7.3.1"])], "it is not for clients"),
+        (vec![full_proxy_info(), ca_extension(None)], "it is marked as a CA certificate"),
+        (vec![full_proxy_info(), usage(0x04)], "its key usage is not valid for a proxy"),
+        (vec![full_proxy_info(), usage(0x84)], "its key usage is not valid for a proxy"),
+        (
+            vec![full_proxy_info(), extended_key_usage(&["1.3.6.1.5.5.7.3.1"])],
+            "it is not valid for client authentication",
+        ),
         (vec![full_proxy_info(), extension("1.2.3", true, &[5, 0])], "it has an unknown critical extension"),
-        (vec![information(true, &with_policy)], "it has a policy where none may be"),
+        (vec![information(true, &with_policy)], "it has a policy although its policy language allows none"),
         (
             vec![proxy_cert_info("1.3.6.1.5.5.7.21.2", None)],
-            "it is an independent one, which has none of its issuer's rights",
+            "it is an independent proxy, which has none of its issuer's permissions",
         ),
         (vec![proxy_cert_info("1.2.3.4", None)], "its policy is in an unknown language"),
     ] {
         let prefix = ca_dir.validate(&[&alice.proxy(&extensions), &alice]).unwrap_err();
-        assert_eq!(prefix.to_string(), format!("the proxy certificate /O=Lab/CN=Alice/CN=12345 is refused: {told}"));
+        assert_eq!(prefix.to_string(), format!("the proxy certificate /O=Lab/CN=Alice/CN=12345 is rejected: {told}"));
         assert_eq!(prefix.reason(), "proxy");
     }
     assert!(ca_dir.validate(&[&alice.proxy(&[full_proxy_info(), usage(0x80)]), &alice]).is_ok());
     let of_authority = ca.proxy(&[full_proxy_info()]);
-    assert!(ca_dir.rejection_message(&[&of_authority, &ca]).ends_with("an authority has signed it"));
+    assert!(ca_dir.rejection_message(&[&of_authority, &ca]).ends_with("it was signed by a CA"));
     for bad in [&b""[..], b"\x30\x00", b"\x30\x03\x02\x01\x05", b"\x30\x05\x02\x01\xff\x30\x00"] {
         let told = ca_dir.rejection_message(&[&alice.proxy(&[information(true, bad)]), &alice]);
-        assert_eq!(told, "certificate 1 of those presented can't be read: it has proxy information that can't be read");
+        assert_eq!(
+            told,
+            "certificate 1 of the presented chain cannot be parsed: its proxy information cannot be parsed"
+        );
     }
 }
 
@@ -103,12 +110,12 @@ fn invalid_proxy_is_rejected_with_a_reason() {
 fn issuer_of_a_proxy_must_be_sent() {
     let Fixture { ca, alice, ca_dir } = fixture();
     let proxy = alice.proxy(&[full_proxy_info()]);
-    let prefix = "the proxy certificate /O=Lab/CN=Alice/CN=12345 is refused:";
-    let missing = format!("{prefix} the certificate of its issuer /O=Lab/CN=Alice was not sent along");
+    let prefix = "the proxy certificate /O=Lab/CN=Alice/CN=12345 is rejected:";
+    let missing = format!("{prefix} the certificate of its issuer /O=Lab/CN=Alice was not sent");
     assert_eq!(ca_dir.rejection_message(&[&proxy]), missing);
     assert_eq!(ca_dir.rejection_message(&[&proxy, &ca]), missing);
     let namesake = ca.issue(user_certificate("/O=Lab/CN=Alice"));
-    let wrong = "the proxy certificate has a wrong signature: it is not by the key of /O=Lab/CN=Alice";
+    let wrong = "the proxy certificate has an invalid signature: it was not made with the key of /O=Lab/CN=Alice";
     assert_eq!(ca_dir.rejection_message(&[&proxy, &namesake]), wrong);
     // A renewed certificate with a different key next to the right one is harmless.
     assert!(ca_dir.validate(&[&proxy, &namesake, &alice]).is_ok());
@@ -119,8 +126,9 @@ fn a_proxy_is_named_after_its_issuer() {
     let ca = root_ca("/CN=CA");
     let ca_dir = TestCaDir::new(&[&ca]);
     let mira = ca.issue(user_certificate("/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example"));
-    let proxy =
-        |subject: Vec<u8>, issuer: Option<Vec<u8>>| mira.issue(CertificateBuilder { issuer, ..CertificateBuilder::new(subject).with(full_proxy_info()) });
+    let proxy = |subject: Vec<u8>, issuer: Option<Vec<u8>>| {
+        mira.issue(CertificateBuilder { issuer, ..CertificateBuilder::new(subject).with(full_proxy_info()) })
+    };
     let proper = "/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example/CN=1";
     assert!(ca_dir.validate(&[&proxy(name(proper), None), &mira]).is_ok());
     // Java encodes the strings differently.
@@ -129,12 +137,12 @@ fn a_proxy_is_named_after_its_issuer() {
     let told = ca_dir.rejection_message(&[&proxy(name(&format!("{joined}/CN=1")), None), &mira]);
     assert_eq!(
         told,
-        "the proxy certificate /O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example/CN=1 is refused: its subject should be \
+        "the proxy certificate /O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example/CN=1 is rejected: its subject should be \
          /O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example/CN=…"
     );
     let told = ca_dir.rejection_message(&[&proxy(name(&format!("{joined}/CN=1")), Some(name(joined))), &mira]);
-    let names = "it names /O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example as its issuer, but \
-                 /O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example has signed it";
+    let names = "its stated issuer is /O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example, but it was signed by \
+                 /O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example";
     assert!(told.ends_with(names), "{told}");
     for subject in ["/O=Lab/CN=Bob/CN=1", "/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example", "/CN=1"] {
         assert_eq!(

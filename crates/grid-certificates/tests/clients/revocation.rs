@@ -2,10 +2,12 @@
 
 use std::fs::File;
 
-use woad_grid_certificates::{ExpiredCrlPolicy, CrlStatus, CaTrustStore};
+use woad_grid_certificates::{CaTrustStore, CrlStatus, ExpiredCrlPolicy};
 
-use crate::ca_dir::{TestCaDir, NOW, seconds_after_now, certificates};
-use crate::pki::{CertificateBuilder, CertificateHolder, element, extension, ca_extension, name, user_certificate, root_ca, sequence};
+use crate::ca_dir::{NOW, TestCaDir, certificates, seconds_after_now};
+use crate::pki::{
+    CertificateBuilder, CertificateHolder, ca_extension, element, extension, name, root_ca, sequence, user_certificate,
+};
 
 const ISSUED: &str = "20270101000000Z";
 const NEXT: &str = "20270201000000Z";
@@ -20,8 +22,9 @@ fn revocation_is_checked_only_for_cas_that_have_a_crl() {
     let ca_dir = TestCaDir::new(&[&first, &second]);
     ca_dir.write("ca1.r0", &second.revocation_list(ISSUED, NEXT, &[vec![0, 0x80], vec![5]], &[]));
     let cas = ca_dir.load();
-    let judge =
-        |one: &CertificateHolder| cas.validate_client(&certificates(&[one]), NOW).map(drop).map_err(|error| error.to_string());
+    let judge = |one: &CertificateHolder| {
+        cas.validate_client(&certificates(&[one]), NOW).map(drop).map_err(|error| error.to_string())
+    };
     let (alice, bob) = alice_and_bob(&first);
     assert_eq!((judge(&alice), judge(&bob)), (Ok(()), Ok(())));
     let (alice, bob) = alice_and_bob(&second);
@@ -36,7 +39,7 @@ fn revocation_is_checked_only_for_cas_that_have_a_crl() {
 fn single_finding_reports_that_no_ca_has_a_crl() {
     let cas: Vec<_> = (0..5).map(|number| root_ca(&format!("/CN=CA {number}"))).collect();
     let ca_dir = TestCaDir::new(&cas.iter().collect::<Vec<_>>());
-    let expected = "none of 5 authorities has a revocation list: certificates that they have revoked are accepted; is fetch-crl running?";
+    let expected = "none of the 5 CAs has a revocation list: certificates that they have revoked are accepted; is fetch-crl running?";
     assert_eq!(ca_dir.load().findings().iter().map(|one| one.text.as_str()).collect::<Vec<_>>(), [expected]);
     ca_dir.write("ca0.r0", &cas[0].revocation_list(ISSUED, NEXT, &[], &[]));
     assert_eq!(ca_dir.load().findings().len(), 4);
@@ -55,7 +58,10 @@ fn only_the_newest_crl_applies() {
         judged.map_or_else(|error| error.reason(), |_| "in")
     };
     assert_eq!((judge(&alice, NOW), judge(&bob, NOW)), ("revoked", "in"));
-    assert_eq!((judge(&alice, seconds_after_now(121)), judge(&bob, seconds_after_now(121))), ("revoked", "revocation_list"));
+    assert_eq!(
+        (judge(&alice, seconds_after_now(121)), judge(&bob, seconds_after_now(121))),
+        ("revoked", "revocation_list")
+    );
     ca_dir.write("ca0.r0", &ca.revocation_list("20270115080100Z", NEXT, &[vec![0, 0x80]], &[]));
     assert!(trust.refresh(seconds_after_now(121)).unwrap().is_some());
     assert_eq!((judge(&alice, seconds_after_now(121)), judge(&bob, seconds_after_now(121))), ("in", "revoked"));
@@ -71,7 +77,7 @@ fn expired_crl_rejects_users_unless_configured_otherwise() {
     let (alice, bob) = alice_and_bob(&ca);
     let ca_dir = TestCaDir::new(&[&ca]);
     ca_dir.write("ca0.r0", &ca.revocation_list(ISSUED, "20270110000000Z", &[vec![0, 0x80]], &[]));
-    let expected = "the revocation list of /CN=CA can't be used: it expired on 2027-01-10 00:00 UTC";
+    let expected = "the revocation list of /CN=CA cannot be used: it expired on 2027-01-10 00:00 UTC";
     assert_eq!(ca_dir.rejection_message(&[&alice]), expected);
     assert_eq!(
         ca_dir.findings(),
@@ -105,22 +111,25 @@ fn unusable_crl_affects_only_its_own_ca() {
         |value: &[u8]| ca.revocation_list(ISSUED, NEXT, &[], &[extension("2.5.29.28", true, &sequence(&[value]))]);
     let namesake = root_ca("/CN=CA");
     for (list, expected) in [
-        (complete[..complete.len() - 40].to_vec(), "it can't be read, or is cut off"),
-        (Vec::new(), "it can't be read, or is cut off"),
-        (b"<html>404</html>".to_vec(), "it can't be read, or is cut off"),
-        (namesake.revocation_list(ISSUED, NEXT, &[], &[]), "its signature is not the authority's"),
-        (scope(&[0x82, 1, 0xff]), "it tells only of some certificates"),
-        (scope(&[0x84, 1, 0xff]), "it tells only of some certificates"),
+        (complete[..complete.len() - 40].to_vec(), "it cannot be parsed or is truncated"),
+        (Vec::new(), "it cannot be parsed or is truncated"),
+        (b"<html>404</html>".to_vec(), "it cannot be parsed or is truncated"),
+        (namesake.revocation_list(ISSUED, NEXT, &[], &[]), "it was not signed by the CA"),
+        (scope(&[0x82, 1, 0xff]), "it covers only some certificates"),
+        (scope(&[0x84, 1, 0xff]), "it covers only some certificates"),
         (
             ca.revocation_list(ISSUED, NEXT, &[], &[extension("2.5.29.27", true, &[2, 1, 1])]),
-            "it tells only of some certificates",
+            "it covers only some certificates",
         ),
     ] {
         let ca_dir = TestCaDir::new(&[&ca, &other]);
         ca_dir.write("ca0.r0", &list);
-        assert_eq!(ca_dir.rejection_message(&[&alice]), format!("the revocation list of /CN=CA can't be used: {expected}"));
+        assert_eq!(
+            ca_dir.rejection_message(&[&alice]),
+            format!("the revocation list of /CN=CA cannot be used: {expected}")
+        );
         assert!(ca_dir.validate(&[&also]).is_ok(), "{expected}");
-        let error = "ca0: /CN=CA has no revocation list that can be used: its users are refused".to_owned();
+        let error = "ca0: /CN=CA has no usable revocation list: its users are rejected".to_owned();
         assert_eq!(ca_dir.findings(), [error, format!("ca0.r0: is not used as a revocation list: {expected}")]);
         // With a usable list, the CA's users are accepted again.
         ca_dir.write("ca0.r1", &complete);
@@ -145,9 +154,9 @@ fn oversized_crl_is_not_read_completely() {
     let ca_dir = TestCaDir::new(&[&ca]);
     File::create(ca_dir.0.path().join("ca0.r0")).unwrap().set_len(1 << 40).unwrap();
     let expected = [
-        "ca0: /CN=CA has no revocation list that can be used: its users are refused",
-        "ca0.r0: can't be read: is larger than 64 MiB",
-        "ca0.r0: is not used as a revocation list: it can't be read, or is cut off",
+        "ca0: /CN=CA has no usable revocation list: its users are rejected",
+        "ca0.r0: cannot be read: is larger than 64 MiB",
+        "ca0.r0: is not used as a revocation list: it cannot be parsed or is truncated",
     ];
     assert_eq!(ca_dir.findings(), expected);
 }
@@ -162,7 +171,7 @@ fn users_of_a_revoked_ca_are_rejected() {
         ca_dir.write("ca0.r0", &top.revocation_list(ISSUED, NEXT, &[vec![3]], &[]));
         assert_eq!(
             ca_dir.rejection_message(&[&alice, &low]),
-            "the certificate of the authority /CN=Low was revoked by /CN=Root"
+            "the certificate of the CA /CN=Low was revoked by /CN=Root"
         );
     }
 }

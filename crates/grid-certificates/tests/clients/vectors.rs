@@ -4,7 +4,7 @@ use std::path::Path;
 
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject;
-use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy, ValidatedChain, CertificateValidationError};
+use woad_grid_certificates::{CertificateValidationError, ExpiredCrlPolicy, TrustedCas, ValidatedChain};
 
 use crate::ca_dir::NOW;
 
@@ -16,8 +16,7 @@ pub fn certificates(file: &str) -> Vec<CertificateDer<'static>> {
 }
 
 fn validate_file(file: &str) -> Result<ValidatedChain, CertificateValidationError> {
-    let cas =
-        TrustedCas::load(Path::new(&format!("{DATA}/pki/certificates")), ExpiredCrlPolicy::Reject, NOW).unwrap();
+    let cas = TrustedCas::load(Path::new(&format!("{DATA}/pki/certificates")), ExpiredCrlPolicy::Reject, NOW).unwrap();
     cas.validate_client(&certificates(file), NOW)
 }
 
@@ -46,8 +45,8 @@ fn proxies_of_rfc_3820_lead_to_their_owner() {
 fn other_proxies_are_rejected_with_a_reason() {
     for (file, message) in [
         ("proxies/proxy_rfc_pathlen0_violated.pem", "there are more proxies below it than it allows"),
-        ("proxies/proxy_draft_gt3.pem", "it is of an old kind: make one of RFC 3820 (voms-proxy-init -rfc)"),
-        ("proxies/proxy_legacy_gt2.pem", "it is of an old kind: make one of RFC 3820 (voms-proxy-init -rfc)"),
+        ("proxies/proxy_draft_gt3.pem", "it is a legacy proxy: create an RFC 3820 proxy (voms-proxy-init -rfc)"),
+        ("proxies/proxy_legacy_gt2.pem", "it is a legacy proxy: create an RFC 3820 proxy (voms-proxy-init -rfc)"),
     ] {
         let error = validate_file(file).unwrap_err();
         assert_eq!(error.reason(), "proxy", "{file}");

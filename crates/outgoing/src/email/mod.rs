@@ -8,7 +8,7 @@ mod message;
 mod smtp;
 
 pub use message::OutgoingEmail;
-pub use smtp::{SmtpClient, SmtpSettings, PendingDelivery, SmtpTlsMode, InvalidSenderError};
+pub use smtp::{InvalidSenderError, PendingDelivery, SmtpClient, SmtpSettings, SmtpTlsMode};
 
 /// The reason an email was not delivered, with the server's reply if there was one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

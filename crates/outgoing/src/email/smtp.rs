@@ -16,7 +16,7 @@ use tokio::sync::OnceCell;
 use tokio::time::{Instant, timeout, timeout_at};
 use zeroize::Zeroizing;
 
-use super::{OutgoingEmail, EmailDeliveryError};
+use super::{EmailDeliveryError, OutgoingEmail};
 
 /// The connect timeout for each of the server's addresses.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -89,7 +89,11 @@ impl SmtpClient {
     ///
     /// # Errors
     /// See [`EmailDeliveryError`]; never [`EmailDeliveryError::Unconfirmed`].
-    pub async fn offer(&self, email: &OutgoingEmail<'_>, on_reached: impl FnOnce()) -> Result<PendingDelivery, EmailDeliveryError> {
+    pub async fn offer(
+        &self,
+        email: &OutgoingEmail<'_>,
+        on_reached: impl FnOnce(),
+    ) -> Result<PendingDelivery, EmailDeliveryError> {
         let (message, deadline) = (email.to_message(&self.from)?, Instant::now() + OFFER_TIMEOUT);
         let timed_out = || format!("the mail server took longer than {} s", OFFER_TIMEOUT.as_secs());
         let transaction = timeout_at(deadline, self.begin_transaction(message.envelope())).await;
@@ -103,7 +107,10 @@ impl SmtpClient {
             }
             connection.command(Data).await
         };
-        timeout_at(deadline, send_recipients).await.map_err(|_| EmailDeliveryError::Deferred(timed_out()))?.map_err(classify_error)?;
+        timeout_at(deadline, send_recipients)
+            .await
+            .map_err(|_| EmailDeliveryError::Deferred(timed_out()))?
+            .map_err(classify_error)?;
         Ok(PendingDelivery { connection, message: message.formatted() })
     }
 
@@ -133,7 +140,8 @@ impl SmtpClient {
         };
         let (implicit_tls, starttls) = if *security == SmtpTlsMode::Tls { (tls, None) } else { (None, tls) };
         let to = (host.as_str(), *port);
-        let connection = AsyncSmtpConnection::connect_tokio1(to, Some(CONNECT_TIMEOUT), &self.hello, implicit_tls, None);
+        let connection =
+            AsyncSmtpConnection::connect_tokio1(to, Some(CONNECT_TIMEOUT), &self.hello, implicit_tls, None);
         let mut connection = connection.await.map_err(server_error)?;
         if let Some(tls) = starttls {
             connection.starttls(tls, &self.hello).await.map_err(server_error)?;
@@ -156,7 +164,9 @@ impl SmtpClient {
             let ca = Certificate::from_pem(&pem).map_err(|error| failed(describe_error(&error)))?;
             builder.add_root_certificate(ca).build().map_err(|error| failed(describe_error(&error)))
         };
-        let built = tokio::task::spawn_blocking(build).await.map_err(|error| EmailDeliveryError::ServerUnavailable(error.to_string()))?;
+        let built = tokio::task::spawn_blocking(build)
+            .await
+            .map_err(|error| EmailDeliveryError::ServerUnavailable(error.to_string()))?;
         built.map_err(EmailDeliveryError::ServerUnavailable)
     }
 }
@@ -167,7 +177,12 @@ impl PendingDelivery {
     /// # Errors
     /// See [`EmailDeliveryError`].
     pub async fn deliver(mut self) -> Result<String, EmailDeliveryError> {
-        let timed_out = || EmailDeliveryError::Unconfirmed(format!("the mail server did not respond within {} s", ACCEPT_TIMEOUT.as_secs()));
+        let timed_out = || {
+            EmailDeliveryError::Unconfirmed(format!(
+                "the mail server did not respond within {} s",
+                ACCEPT_TIMEOUT.as_secs()
+            ))
+        };
         let reply = timeout(ACCEPT_TIMEOUT, self.connection.message(&self.message)).await.map_err(|_| timed_out())?;
         match reply {
             Ok(reply) => {

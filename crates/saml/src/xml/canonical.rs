@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::element::{Element, QualifiedName, Node};
+use super::element::{Element, Node, QualifiedName};
 use super::reader::XmlToken;
 
 /// The prefixes that are declared even where they are not used.
@@ -90,7 +90,8 @@ impl<'a, F: FnMut(&str)> Canonicalizer<'a, F> {
         let mut needed: BTreeMap<&Arc<str>, &Arc<str>> =
             qualified.chain([&element.name]).map(|name| (&name.prefix, &name.namespace)).collect();
         // Below the top element, an inclusive prefix is new only on the element that declares it.
-        let new = element.scope.bindings().take(if self.open.is_empty() { usize::MAX } else { element.own_declarations });
+        let new =
+            element.scope.bindings().take(if self.open.is_empty() { usize::MAX } else { element.own_declarations });
         for (prefix, namespace) in new.filter(|(prefix, _)| self.inclusive.contains(prefix)) {
             needed.entry(prefix).or_insert(namespace);
         }

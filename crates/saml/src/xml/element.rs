@@ -72,7 +72,11 @@ impl Element {
     }
 
     /// Returns the child with this name, if there is one. More than one is an error.
-    pub(crate) fn optional_child(&self, namespace: &'static str, local: &'static str) -> Result<Option<&Self>, SamlError> {
+    pub(crate) fn optional_child(
+        &self,
+        namespace: &'static str,
+        local: &'static str,
+    ) -> Result<Option<&Self>, SamlError> {
         let mut all = self.children_named(namespace, local);
         match (all.next(), all.next()) {
             (found, None) => Ok(found),
@@ -102,6 +106,8 @@ impl Element {
     pub(crate) fn decode_base64(&self) -> Result<Vec<u8>, SamlError> {
         let mut text = self.text();
         text.retain(|c| !c.is_ascii_whitespace());
-        BASE64_STANDARD.decode(text).map_err(|_| SamlError::InvalidXml(format!("{} is not valid base64", self.name.local)))
+        BASE64_STANDARD
+            .decode(text)
+            .map_err(|_| SamlError::InvalidXml(format!("{} is not valid base64", self.name.local)))
     }
 }

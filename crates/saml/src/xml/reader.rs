@@ -7,7 +7,7 @@ use std::sync::Arc;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
 
-use super::element::{Element, QualifiedName, Node};
+use super::element::{Element, Node, QualifiedName};
 use super::scope::NamespaceScope;
 use crate::error::{SamlError, sanitize};
 use crate::namespaces::XML;
@@ -85,27 +85,31 @@ fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope) -> Result<Elem
         let attribute = attribute.map_err(malformed)?;
         let name = decode_text(attribute.key.0)?;
         // XML 1.0 §3.3.3: whitespace is normalised before references are replaced.
-        let value = unescape(&decode_text(&attribute.value)?.replace(['\t', '\n'], " ")).map_err(malformed)?.into_owned();
+        let value =
+            unescape(&decode_text(&attribute.value)?.replace(['\t', '\n'], " ")).map_err(malformed)?.into_owned();
         match if name == "xmlns" { Some("") } else { name.strip_prefix("xmlns:") } {
             Some("xml") if value == XML => {}
             Some(prefix) if prefix == "xml" || (name != "xmlns" && (prefix.is_empty() || value.is_empty())) => {
                 return Err(malformed(format_args!("{name} is not a valid namespace declaration")));
             }
-            Some(_) if value.len() > MAX_NAMESPACE_BYTES => return Err(SamlError::TooLarge("256 bytes in a namespace")),
+            Some(_) if value.len() > MAX_NAMESPACE_BYTES => {
+                return Err(SamlError::TooLarge("256 bytes in a namespace"));
+            }
             Some(prefix) if outer.get(prefix).is_some_and(|(_, known)| **known == value) => {}
             Some(prefix) => declared.push((prefix.into(), value.into())),
             None => plain.push((name, value)),
         }
     }
-    if plain.len() > MAX_ATTRIBUTES || (!declared.is_empty() && declared.len() + outer.bindings().count() > MAX_NAMESPACES) {
+    if plain.len() > MAX_ATTRIBUTES
+        || (!declared.is_empty() && declared.len() + outer.bindings().count() > MAX_NAMESPACES)
+    {
         return Err(TOO_MANY_ATTRIBUTES);
     }
     let (own_declarations, scope) = (declared.len(), outer.with_bindings(declared));
     let named = plain.into_iter().map(|(name, value)| Ok((resolve_name(&scope, &name, false)?, value)));
     let mut attributes = named.collect::<Result<Vec<_>, SamlError>>()?;
     attributes.sort();
-    let is_duplicate =
-        |pair: &[(QualifiedName, String)]| matches!(pair, [(a, _), (b, _)] if a.local == b.local && a.namespace == b.namespace);
+    let is_duplicate = |pair: &[(QualifiedName, String)]| matches!(pair, [(a, _), (b, _)] if a.local == b.local && a.namespace == b.namespace);
     if attributes.windows(2).any(is_duplicate) {
         return Err(malformed("an attribute is duplicated"));
     }

@@ -24,7 +24,8 @@ impl NamespaceScope {
 
     /// Returns all declarations, innermost first, including those that are shadowed.
     pub(super) fn bindings(&self) -> impl Iterator<Item = &NamespaceBinding> {
-        std::iter::successors(self.0.as_deref(), |inner| inner.outer.0.as_deref()).flat_map(|declarations| &declarations.own)
+        std::iter::successors(self.0.as_deref(), |inner| inner.outer.0.as_deref())
+            .flat_map(|declarations| &declarations.own)
     }
 
     pub(super) fn get(&self, prefix: &str) -> Option<&NamespaceBinding> {

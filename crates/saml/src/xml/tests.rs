@@ -37,7 +37,10 @@ fn inclusive_prefixes_are_declared_where_they_come_into_scope() {
     let inner = document.children().next().unwrap();
     let listed = InclusivePrefixes::Listed(["p".to_owned(), "absent".to_owned()].into());
     assert_eq!(canonicalize(inner, &listed), r#"<r:b xmlns:p="1" xmlns:r="3"><c xmlns="0"></c></r:b>"#);
-    assert_eq!(canonicalize(inner, &InclusivePrefixes::All), r#"<r:b xmlns="0" xmlns:p="1" xmlns:q="2" xmlns:r="3"><c></c></r:b>"#);
+    assert_eq!(
+        canonicalize(inner, &InclusivePrefixes::All),
+        r#"<r:b xmlns="0" xmlns:p="1" xmlns:q="2" xmlns:r="3"><c></c></r:b>"#
+    );
 }
 
 #[test]

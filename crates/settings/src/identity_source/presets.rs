@@ -91,7 +91,11 @@ pub const PRESETS: &[SourcePreset] = &[
         ],
     ),
     preset(("okta", "Okta", Oidc), ISSUER_AND_CLIENT_PROMPTS, &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")]),
-    preset(("keycloak", "Keycloak", Oidc), ISSUER_AND_CLIENT_PROMPTS, &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")]),
+    preset(
+        ("keycloak", "Keycloak", Oidc),
+        ISSUER_AND_CLIENT_PROMPTS,
+        &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")],
+    ),
     preset(
         ("cognito", "Amazon Cognito", Oidc),
         ISSUER_AND_CLIENT_PROMPTS,

@@ -1,7 +1,7 @@
 //! All settings of identity sources.
 
+use super::SettingType::{Choice, Date, Duration, Lines, Number, Pem, Secret, Switch, Text, Url, Words, Xml};
 use super::SourceKind::{Endpoint, Ldap, OAuth2, Oidc, Saml, Scim};
-use super::SettingType::{Choice, Date, Lines, Number, Pem, Secret, Duration, Switch, Text, Url, Words, Xml};
 use super::{SourceKind, SourceSetting};
 
 const ALL_KINDS: &[SourceKind] = &SourceKind::ALL;
@@ -20,7 +20,7 @@ macro_rules! settings {
         $(
             #[doc = $help]
             pub const $constant: &SourceSetting =
-                &SourceSetting { name: $name, kinds: $kinds, value: $value, default: $default, help: $help.trim_ascii() };
+                &SourceSetting { name: $name, kinds: $kinds, value_type: $value, default: $default, help: $help.trim_ascii() };
         )+
 
         /// All settings, in display order.

@@ -8,9 +8,12 @@ use bytes::Bytes;
 use raft_store_core::limits::DEFAULT_DEADLINE;
 use raft_store_core::{Freshness, StoreError};
 use tokio::time::{sleep, timeout};
-use woad_identity::outbox::{self, MessageContent, MessageKind, LogoutContent, EmailContent, MessageKey, DeliveryOutcome, OutboxEntryView, MessageState, WebhookContent};
+use woad_identity::outbox::{
+    self, DeliveryOutcome, EmailContent, LogoutContent, MessageContent, MessageKey, MessageKind, MessageState,
+    OutboxEntryView, WebhookContent,
+};
 use woad_identity::{backchannel, saml_idp};
-use woad_outgoing::{FetchError, OutgoingEmail, EmailDeliveryError, sign_webhook};
+use woad_outgoing::{EmailDeliveryError, FetchError, OutgoingEmail, sign_webhook};
 
 use super::dispatcher::MessageDispatcher;
 use crate::jobs::JobContext;
@@ -41,7 +44,8 @@ impl DeliveryAttempt<'_> {
     /// Sends the message, and returns once its outcome is recorded in the store.
     pub(super) async fn run(self) -> DeliveryOutcome {
         let caller = self.ctx.caller();
-        let confirmed = self.dispatcher.throttled(self.ctx.confirm(|view| outbox::load_entry(view, self.key, &caller))).await;
+        let confirmed =
+            self.dispatcher.throttled(self.ctx.confirm(|view| outbox::load_entry(view, self.key, &caller))).await;
         // The message may have been completed since it was selected, in which case its content is gone.
         let is_waiting = |entry: &OutboxEntryView| matches!(entry.message.row.state(), Ok(MessageState::Waiting));
         let Ok((entry, permit)) = confirmed else {
@@ -52,7 +56,10 @@ impl DeliveryAttempt<'_> {
             Some(Some(MessageContent::Email(email))) => self.send_email(&email, permit).await,
             Some(Some(MessageContent::Webhook(webhook))) => self.send_webhook(&webhook).await,
             Some(Some(MessageContent::Logout(logout))) => self.send_logout(&logout).await,
-            Some(None) => AttemptProgress::Finished(DeliveryOutcome::Rejected("the message's content has been deleted".to_owned()), false),
+            Some(None) => AttemptProgress::Finished(
+                DeliveryOutcome::Rejected("the message's content has been deleted".to_owned()),
+                false,
+            ),
             None => AttemptProgress::Skipped,
         };
         let AttemptProgress::Finished(outcome, claimed) = progress else { return DeliveryOutcome::NotAttempted };
@@ -71,7 +78,8 @@ impl DeliveryAttempt<'_> {
             return AttemptProgress::Finished(DeliveryOutcome::Unreachable(reason), false);
         };
         let id = self.key.1.to_string();
-        let message = OutgoingEmail { id: &id, to: &email.to, subject: &email.subject, text: &email.text, html: &email.html };
+        let message =
+            OutgoingEmail { id: &id, to: &email.to, subject: &email.subject, text: &email.text, html: &email.html };
         let offered = tokio::select! {
             offered = server.offer(&message, || self.dispatcher.record_smtp_reached(self.key)) => offered,
             () = self.dispatcher.stop.cancelled() => return AttemptProgress::Skipped,
@@ -88,7 +96,10 @@ impl DeliveryAttempt<'_> {
 
     async fn send_webhook(&self, webhook: &WebhookContent) -> AttemptProgress {
         let Some(headers) = webhook_headers(&self.key.1.to_string(), webhook) else {
-            return AttemptProgress::Finished(DeliveryOutcome::Rejected("the webhook cannot be signed".to_owned()), false);
+            return AttemptProgress::Finished(
+                DeliveryOutcome::Rejected("the webhook cannot be signed".to_owned()),
+                false,
+            );
         };
         self.post(&webhook.url, headers, webhook.body.clone()).await
     }
@@ -111,7 +122,8 @@ impl DeliveryAttempt<'_> {
                     .await
             }
             Ok(None) => {
-                let reason = "the client was deleted, has a different logout URI now, or has no key that signs its tokens";
+                let reason =
+                    "the client was deleted, has a different logout URI now, or has no key that signs its tokens";
                 AttemptProgress::Finished(DeliveryOutcome::Rejected(reason.to_owned()), false)
             }
             Err(_) => {
@@ -158,7 +170,10 @@ impl DeliveryAttempt<'_> {
     async fn record_outcome(&self, outcome: &DeliveryOutcome, claimed: bool) {
         let (sender, request) = (self.dispatcher.sender(self.ctx.node), self.ctx.request());
         loop {
-            let record = self.ctx.store().transact(&request, |tx| outbox::record_outcome(tx, self.key, &sender, claimed, outcome));
+            let record = self
+                .ctx
+                .store()
+                .transact(&request, |tx| outbox::record_outcome(tx, self.key, &sender, claimed, outcome));
             match self.dispatcher.throttled(record).await {
                 Ok(_) => return self.ctx.record_success(),
                 // This node is stopping. Its next process resolves the message.

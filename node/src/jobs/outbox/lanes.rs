@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tokio::time::Instant;
-use woad_identity::outbox::{MessageKind, MessageKey, Priority, Queue};
+use woad_identity::outbox::{MessageKey, MessageKind, Priority, Queue};
 
 use super::pool::{ConnectionPool, TrafficClass};
 
@@ -193,7 +193,9 @@ mod tests {
     async fn an_attempt_that_sent_nothing_does_not_end_the_backoff() {
         let (mut lanes, down) = (DeliveryLanes::new(32), webhooks("cms", "a"));
         fill(&mut lanes, &down);
-        assert!(lanes.release(&down, &message(&down, 0), Some(false)) && !lanes.release(&down, &message(&down, 1), None));
+        assert!(
+            lanes.release(&down, &message(&down, 0), Some(false)) && !lanes.release(&down, &message(&down, 1), None)
+        );
         assert!(fill(&mut lanes, &down) == 0 && lanes.is_empty());
         advance(MIN_BACKOFF).await;
         assert_eq!(fill(&mut lanes, &down), 2);

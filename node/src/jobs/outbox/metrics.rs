@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use prometheus::core::Collector;
 use prometheus::{IntCounterVec, IntGauge, IntGaugeVec, Opts};
-use woad_identity::outbox::{OutboxCounts, MessageKind, DeliveryOutcome};
+use woad_identity::outbox::{DeliveryOutcome, MessageKind, OutboxCounts};
 
 /// The metrics of message delivery.
 #[derive(Clone, Debug)]
@@ -32,8 +32,7 @@ impl OutboxMetrics {
             "Messages that may or may not have been delivered and await an operator's decision; counted by the \
              leader, 0 elsewhere.",
         );
-        let attempts =
-            Opts::new("woad_message_attempts_total", "Delivery attempts by this node, by kind and outcome.");
+        let attempts = Opts::new("woad_message_attempts_total", "Delivery attempts by this node, by kind and outcome.");
         let metrics = Self {
             waiting: IntGaugeVec::new(waiting, &["kind"])?,
             in_doubt: IntGaugeVec::new(in_doubt, &["kind"])?,

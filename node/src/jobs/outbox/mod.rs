@@ -4,24 +4,24 @@
 //! loses leadership, because transactions decide both whether a message may be sent and what its outcome is.
 
 mod attempt;
+mod dispatcher;
 mod lanes;
 mod metrics;
 mod pool;
-mod dispatcher;
 mod rotation;
 
 use std::time::{Duration, Instant};
 
 use raft_store_core::{Freshness, StoreError};
 use tokio::time::timeout;
-use woad_identity::outbox::{self, MessageKind, LimitChange, MessageKey, Priority, DueMessages};
+use woad_identity::outbox::{self, DueMessages, LimitChange, MessageKey, MessageKind, Priority};
 
 use super::{Job, JobContext};
 use rotation::QueueRotation;
 
-pub use lanes::{MAX_SMTP_CONNECTIONS, MAX_CONCURRENT_EMAILS, WEBHOOKS_PER_QUEUE};
-pub use metrics::OutboxMetrics;
 pub use dispatcher::MessageDispatcher;
+pub use lanes::{MAX_CONCURRENT_EMAILS, MAX_SMTP_CONNECTIONS, WEBHOOKS_PER_QUEUE};
+pub use metrics::OutboxMetrics;
 
 /// The interval between counts of queued messages.
 const COUNT_INTERVAL: Duration = Duration::from_secs(5);
@@ -63,7 +63,10 @@ impl OutboxJob {
             self.last_resolved = Some(Instant::now());
         }
         let result = ctx.store().view(&request, Freshness::Local, |view| {
-            Ok((outbox::list_due(view)?, if should_resolve { outbox::list_interrupted(view, &sender)? } else { Vec::new() }))
+            Ok((
+                outbox::list_due(view)?,
+                if should_resolve { outbox::list_interrupted(view, &sender)? } else { Vec::new() },
+            ))
         });
         let (DueMessages { due, expired }, interrupted) = result.await?.value;
         resolve_interrupted(ctx, &interrupted).await?;
@@ -128,7 +131,8 @@ pub(super) async fn resolve_own_interrupted(ctx: JobContext) {
     const PAUSE: Duration = Duration::from_millis(200);
     let (sender, request) = (ctx.dispatcher.sender(ctx.node), ctx.request());
     while !ctx.is_cancelled() {
-        let result = ctx.store().view(&request, Freshness::Linearizable, |view| outbox::list_interrupted(view, &sender));
+        let result =
+            ctx.store().view(&request, Freshness::Linearizable, |view| outbox::list_interrupted(view, &sender));
         if let Ok(result) = result.await
             && resolve_interrupted(&ctx, &result.value).await.is_ok()
         {
@@ -144,7 +148,7 @@ mod tests {
 
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Table, Timestamp, TxDecision};
-    use woad_identity::outbox::{MessageContent, MessageContents, EmailContent, MessageState};
+    use woad_identity::outbox::{EmailContent, MessageContent, MessageContents, MessageState};
 
     use super::*;
     use crate::leadership::Leadership;
@@ -186,7 +190,9 @@ mod tests {
     async fn email_waits_with_a_reason_when_no_smtp_server_is_configured() {
         let (memory, ctx, _) = store_with_email();
         OutboxJob::default().run_round(&ctx).await;
-        let waiting = memory.with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &ctx.caller())).unwrap();
+        let waiting = memory
+            .with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &ctx.caller()))
+            .unwrap();
         assert_eq!(waiting[0].row.answer, "node 1 has no mail server: set mail.host on every node");
     }
 }

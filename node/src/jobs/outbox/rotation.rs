@@ -16,7 +16,11 @@ pub(super) struct QueueRotation {
 impl QueueRotation {
     /// Offers each message to `start`, which returns whether a connection was free for it. Messages of one queue and priority keep
     /// their order.
-    pub(super) fn offer(&mut self, mut due: Vec<StoredRecord<Outbox>>, mut start: impl FnMut(StoredRecord<Outbox>) -> bool) {
+    pub(super) fn offer(
+        &mut self,
+        mut due: Vec<StoredRecord<Outbox>>,
+        mut start: impl FnMut(StoredRecord<Outbox>) -> bool,
+    ) {
         let before = std::mem::take(&mut self.last_served);
         let mut positions = BTreeMap::new();
         let mut ordered = Vec::with_capacity(due.len());

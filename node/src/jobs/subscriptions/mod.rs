@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, Read as _};
 use tokio_util::task::AbortOnDropHandle;
-use woad_events::{SubscriptionKey, SubscriptionKind, DeliveryTarget};
+use woad_events::{DeliveryTarget, SubscriptionKey, SubscriptionKind};
 use woad_http::WorkPacer;
 
 use super::{Job, JobContext};
@@ -48,7 +48,11 @@ impl Job for SubscriptionJob {
                 None => ReconciliationState::default(),
             };
             let state = if has_pending || (kind == Some(SubscriptionKind::Scim) && reconciliation.is_due()) {
-                SubscriptionState::Sending(AbortOnDropHandle::new(tokio::spawn(deliver(ctx.clone(), key.clone(), reconciliation))))
+                SubscriptionState::Sending(AbortOnDropHandle::new(tokio::spawn(deliver(
+                    ctx.clone(),
+                    key.clone(),
+                    reconciliation,
+                ))))
             } else {
                 SubscriptionState::Idle(reconciliation)
             };
@@ -58,7 +62,11 @@ impl Job for SubscriptionJob {
 }
 
 /// Delivers events until the subscription is up to date or delivery fails.
-async fn deliver(ctx: JobContext, key: SubscriptionKey, mut reconciliation: ReconciliationState) -> ReconciliationState {
+async fn deliver(
+    ctx: JobContext,
+    key: SubscriptionKey,
+    mut reconciliation: ReconciliationState,
+) -> ReconciliationState {
     let mut pace = WorkPacer::default();
     while !ctx.is_cancelled() {
         match run_turn(&ctx, &key, &mut reconciliation).await {
@@ -75,7 +83,11 @@ async fn deliver(ctx: JobContext, key: SubscriptionKey, mut reconciliation: Reco
 }
 
 /// Delivers events for about a second, then advances the cursor. Returns whether there may be more.
-async fn run_turn(ctx: &JobContext, key: &SubscriptionKey, reconciliation: &mut ReconciliationState) -> Result<bool, FenceError> {
+async fn run_turn(
+    ctx: &JobContext,
+    key: &SubscriptionKey,
+    reconciliation: &mut ReconciliationState,
+) -> Result<bool, FenceError> {
     // The local views of this turn are at least as new as this one, and each request is confirmed again.
     let opened = ctx.confirm(|view| {
         let Some(target) = DeliveryTarget::load(view, key)? else { return Ok(None) };
@@ -98,7 +110,9 @@ async fn run_turn(ctx: &JobContext, key: &SubscriptionKey, reconciliation: &mut 
         return Ok(reconciliation.is_in_progress());
     }
     let (Ok(random), caller) = (ctx.services.random(), ctx.caller()) else { return Ok(false) };
-    ctx.store().transact(&ctx.request(), |tx| woad_events::record_attempt(tx, &target, &attempt, random, &caller)).await?;
+    ctx.store()
+        .transact(&ctx.request(), |tx| woad_events::record_attempt(tx, &target, &attempt, random, &caller))
+        .await?;
     // If no event was relevant, the rest can wait for the next round, which saves writes in a busy realm.
     Ok(attempt.failure.is_none()
         && (attempt.delivered != 0 || events.len() >= woad_events::EVENT_BATCH_SIZE || reconciliation.is_in_progress()))

@@ -55,7 +55,12 @@ impl ReconciliationState {
 }
 
 /// Sends a user if that is due. Returns whether the turn can continue.
-async fn sync_user(client: &ScimClient<'_>, user: UserId, force: bool, attempt: &mut DeliveryAttempt) -> Result<bool, StoreError> {
+async fn sync_user(
+    client: &ScimClient<'_>,
+    user: UserId,
+    force: bool,
+    attempt: &mut DeliveryAttempt,
+) -> Result<bool, StoreError> {
     let ScimClient { ctx, target } = client;
     let Some(task) =
         ctx.store().view(&ctx.request(), Freshness::Local, |view| target.plan_task(view, user, force)).await?.value

@@ -4,10 +4,10 @@ use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method};
 use raft_store_core::{Freshness, StoreError};
-use woad_events::{DeliveryAttempt, SubscriptionKind, DeliveryMessage, DeliveryTarget, PublishedEvent};
+use woad_events::{DeliveryAttempt, DeliveryMessage, DeliveryTarget, PublishedEvent, SubscriptionKind};
 use woad_outgoing::sign_webhook;
 
-use super::send::{SendError, TURN_DURATION, request_headers, send, describe_response};
+use super::send::{SendError, TURN_DURATION, describe_response, request_headers, send};
 use crate::jobs::JobContext;
 
 /// Returns the request headers. For a webhook they include those of the Standard Webhooks specification, whose
@@ -24,7 +24,8 @@ fn signed_headers(target: &DeliveryTarget, message: &DeliveryMessage) -> HeaderM
             ("webhook-signature", signatures.join(" ")),
         ];
         all_headers.extend(
-            webhook_headers.into_iter()
+            webhook_headers
+                .into_iter()
                 .filter_map(|(name, value)| Some((HeaderName::from_static(name), HeaderValue::try_from(value).ok()?))),
         );
     }
@@ -32,11 +33,16 @@ fn signed_headers(target: &DeliveryTarget, message: &DeliveryMessage) -> HeaderM
 }
 
 async fn post_message(ctx: &JobContext, target: &DeliveryTarget, message: DeliveryMessage) -> Result<(), SendError> {
-    let response = send(ctx, target, (Method::POST, target.url()), signed_headers(target, &message), message.body).await?;
+    let response =
+        send(ctx, target, (Method::POST, target.url()), signed_headers(target, &message), message.body).await?;
     if response.status.is_success() { Ok(()) } else { Err(describe_response(&response).into()) }
 }
 
-pub(super) async fn run_turn(ctx: &JobContext, target: &DeliveryTarget, events: &[PublishedEvent]) -> Result<DeliveryAttempt, StoreError> {
+pub(super) async fn run_turn(
+    ctx: &JobContext,
+    target: &DeliveryTarget,
+    events: &[PublishedEvent],
+) -> Result<DeliveryAttempt, StoreError> {
     let (mut attempt, started, keys) = (DeliveryAttempt::start(target), Instant::now(), &ctx.services.keys);
     for event in events {
         let message = ctx

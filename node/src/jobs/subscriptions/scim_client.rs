@@ -4,10 +4,10 @@ use axum::http::{Method, StatusCode};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
 use woad_events::DeliveryTarget;
-use woad_events::scim::{ProvisioningOutcome, ProvisioningTask, DesiredScimUser};
+use woad_events::scim::{DesiredScimUser, ProvisioningOutcome, ProvisioningTask};
 use woad_outgoing::OutgoingResponse;
 
-use super::send::{SendError, request_headers, send, describe_response};
+use super::send::{SendError, describe_response, request_headers, send};
 use crate::jobs::JobContext;
 
 /// Statuses that concern only this user. Any other failure is attributed to the target, and holds up all users.
@@ -35,7 +35,9 @@ fn resource_id(resource: &Value) -> Option<String> {
 fn to_outcome(response: &OutgoingResponse, success: ProvisioningOutcome) -> Result<ProvisioningOutcome, SendError> {
     match response.status {
         status if status.is_success() => Ok(success),
-        status if USER_REJECTION_STATUSES.contains(&status) => Ok(ProvisioningOutcome::Rejected(describe_response(response))),
+        status if USER_REJECTION_STATUSES.contains(&status) => {
+            Ok(ProvisioningOutcome::Rejected(describe_response(response)))
+        }
         _ => Err(describe_response(response).into()),
     }
 }
@@ -71,7 +73,11 @@ impl ScimClient<'_> {
     /// Replaces a user. Returns `None` if the target has no user with this ID.
     async fn replace(&self, id: String, resource: &Value) -> Result<Option<ProvisioningOutcome>, SendError> {
         let response = self.request(Method::PUT, &format!("/{}", percent_encode(&id)), Some(resource)).await?;
-        if response.status == StatusCode::NOT_FOUND { Ok(None) } else { to_outcome(&response, ProvisioningOutcome::Accepted(id)).map(Some) }
+        if response.status == StatusCode::NOT_FOUND {
+            Ok(None)
+        } else {
+            to_outcome(&response, ProvisioningOutcome::Accepted(id)).map(Some)
+        }
     }
 
     async fn create(&self, task: &ProvisioningTask, resource: &Value) -> Result<ProvisioningOutcome, SendError> {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use axum::http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use axum::http::{HeaderMap, HeaderValue, Method};
 use woad_events::DeliveryTarget;
-use woad_outgoing::{OutgoingResponse, OutgoingRequest, FetchError, RequestPurpose, Requester, TlsOverrides};
+use woad_outgoing::{FetchError, OutgoingRequest, OutgoingResponse, RequestPurpose, Requester, TlsOverrides};
 
 use crate::jobs::JobContext;
 
@@ -17,7 +17,8 @@ const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
 /// Returns the headers for a request with the given content type, including the subscription's token.
 pub(super) fn request_headers(target: &DeliveryTarget, content_type: &'static str) -> HeaderMap {
     let accepted = HeaderValue::from_static("application/scim+json, application/json");
-    let mut headers = HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(content_type)), (ACCEPT, accepted)]);
+    let mut headers =
+        HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(content_type)), (ACCEPT, accepted)]);
     if let Some(mut token) = target.authorization_header().and_then(|token| HeaderValue::from_str(&token).ok()) {
         token.set_sensitive(true);
         headers.insert(AUTHORIZATION, token);
@@ -58,7 +59,14 @@ pub(super) async fn send(
     headers: HeaderMap,
     body: String,
 ) -> Result<OutgoingResponse, SendError> {
-    let call = OutgoingRequest { method, url, headers, body: body.into(), max_response_bytes: MAX_RESPONSE_BYTES, trust: TlsOverrides::default() };
+    let call = OutgoingRequest {
+        method,
+        url,
+        headers,
+        body: body.into(),
+        max_response_bytes: MAX_RESPONSE_BYTES,
+        trust: TlsOverrides::default(),
+    };
     let requester = Requester { purpose: RequestPurpose::Subscriptions, realm: Some(target.realm_id()) };
     ctx.call_if_current(requester, call, |view| target.is_current(view)).await.map_err(|error| match error {
         FetchError::Cancelled => SendError::Fenced,
@@ -71,8 +79,8 @@ pub(super) fn describe_response(response: &OutgoingResponse) -> String {
     let detail = serde_json::from_slice::<serde_json::Value>(&response.body)
         .ok()
         .and_then(|body| Some(body.get("detail")?.as_str()?.to_owned()));
-    let text =
-        detail.unwrap_or_else(|| String::from_utf8_lossy(response.body.get(..1024).unwrap_or(&response.body)).into_owned());
+    let text = detail
+        .unwrap_or_else(|| String::from_utf8_lossy(response.body.get(..1024).unwrap_or(&response.body)).into_owned());
     let first = text.lines().find(|line| !line.trim().is_empty());
     first.map_or_else(|| response.status.to_string(), |line| format!("{}: {line}", response.status))
 }

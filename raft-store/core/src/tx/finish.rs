@@ -5,7 +5,7 @@ use prost::Message;
 use super::{PendingWrite, Tx};
 use crate::ids::{AttemptId, Timestamp};
 use crate::limits::{MAX_ENTRY_BYTES, MAX_GUARDS, MAX_MUTATIONS};
-use crate::read::{AbortError, AbortCause, Read};
+use crate::read::{AbortCause, AbortError, Read};
 use crate::wire::{self, guard, mutation};
 
 impl Tx<'_> {

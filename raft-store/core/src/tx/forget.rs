@@ -38,7 +38,7 @@ impl Tx<'_> {
 #[cfg(test)]
 mod tests {
     use crate::memory::MemoryStore;
-    use crate::{TableDescriptor, MarkerId, SetId, Table, TableId, SetAccessPath, Timestamp, TxDecision};
+    use crate::{MarkerId, SetAccessPath, SetId, Table, TableDescriptor, TableId, Timestamp, TxDecision};
 
     use super::*;
 
@@ -97,7 +97,10 @@ mod tests {
         });
         run(&|tx| tx.forget_set::<ItemsByOwner>(&mira).unwrap());
         assert_eq!(store.with_view(|view| view.all::<ItemsByOwner>(&mira)).unwrap().len(), 1, "it is still found");
-        assert_eq!(store.with_view(|view| view.list_markers::<RevocationMarker>(&mira, 9)).unwrap(), std::slice::from_ref(&item));
+        assert_eq!(
+            store.with_view(|view| view.list_markers::<RevocationMarker>(&mira, 9)).unwrap(),
+            std::slice::from_ref(&item)
+        );
 
         run(&|tx| assert!(tx.delete::<Items>(&item).unwrap()));
         assert!(holds(), "the epoch and the marker stay");
@@ -107,7 +110,11 @@ mod tests {
         });
         assert!(!holds());
         run(&|tx| tx.put::<Items>(item.clone(), Item::default()).unwrap().unwrap());
-        assert_eq!(store.with_view(|view| view.all::<ItemsByOwner>(&mira)).unwrap().len(), 1, "the set can be used again");
+        assert_eq!(
+            store.with_view(|view| view.all::<ItemsByOwner>(&mira)).unwrap().len(),
+            1,
+            "the set can be used again"
+        );
     }
 
     #[test]

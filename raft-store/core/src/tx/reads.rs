@@ -54,7 +54,9 @@ impl Read for Tx<'_> {
                 out.extend(self.read_own_write::<S::Table>(pending, &key)?);
                 continue;
             }
-            let Some(raw) = self.view.get_raw(&physical)? else { return Err(AbortError::corrupt("index without record")) };
+            let Some(raw) = self.view.get_raw(&physical)? else {
+                return Err(AbortError::corrupt("index without record"));
+            };
             self.guard_time(&raw);
             if raw.is_live(self.view.now()) {
                 out.push(raw.decode(key)?);

@@ -7,7 +7,7 @@ use crate::backfill;
 use crate::kv::Keyspace;
 use crate::layout;
 use crate::read::AbortError;
-use crate::table::{RecordSet, Table, SetAccessPath, is_set_declared};
+use crate::table::{RecordSet, SetAccessPath, Table, is_set_declared};
 use crate::view::deduplicate;
 
 impl Tx<'_> {

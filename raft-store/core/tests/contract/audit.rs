@@ -140,7 +140,11 @@ fn pruned_chain_continues_from_its_base() {
     };
     for (attempt, from, through) in [(20, 2, 3), (21, 1, 7), (22, 0, 3)] {
         let (base, left) = prune(&mut replica, attempt, from, through);
-        assert_eq!((base, left), (ChainBase::UNPRUNED, events.clone()), "not from the first that is left, or beyond the last");
+        assert_eq!(
+            (base, left),
+            (ChainBase::UNPRUNED, events.clone()),
+            "not from the first that is left, or beyond the last"
+        );
     }
     let (base, left) = prune(&mut replica, 23, 1, 4);
     assert_eq!(base.head, ChainHead { count: 4, digest: events[3].head });

@@ -36,8 +36,10 @@ pub(crate) fn assert_consistent(replica: &Replica) {
             assert!(touched >= Some(value.revision), "{key:?} was written after its set's epoch");
         }
     }
-    let stored: BTreeMap<Vec<u8>, Vec<u8>> =
-        pairs_of_kind(KeyKind::Index).into_iter().map(|(key, value)| (key, layout::parse_index_target(&value).to_vec())).collect();
+    let stored: BTreeMap<Vec<u8>, Vec<u8>> = pairs_of_kind(KeyKind::Index)
+        .into_iter()
+        .map(|(key, value)| (key, layout::parse_index_target(&value).to_vec()))
+        .collect();
     assert_eq!(stored, index, "index and records");
     expiry.sort();
     assert_eq!(

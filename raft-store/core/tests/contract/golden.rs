@@ -7,10 +7,10 @@ use raft_store_core::apply::{ApplyPosition, ApplyVerdict};
 use raft_store_core::audit::{self, ChainHead};
 use raft_store_core::layout;
 use raft_store_core::wire::{
-    KeyRevision, AuditErase, AuditEvent, AuditPrune, DeleteIf, TxEntry, Guard, IndexPut, Mutation, OutcomeRecord, Put, guard,
-    mutation,
+    AuditErase, AuditEvent, AuditPrune, DeleteIf, Guard, IndexPut, KeyRevision, Mutation, OutcomeRecord, Put, TxEntry,
+    guard, mutation,
 };
-use raft_store_core::{IndexId, Key, Keyspace, ClusterLevel, MarkerId, Revision, SetId, TableId, Timestamp, Tx, kv};
+use raft_store_core::{ClusterLevel, IndexId, Key, Keyspace, MarkerId, Revision, SetId, TableId, Timestamp, Tx, kv};
 
 use crate::replica::{Replica, with_stamp};
 use crate::tables::{Account, Accounts, LastUse, LastUses, NotBefore, account, key};
@@ -119,7 +119,10 @@ fn verdicts_as_apply_writes_them() {
         replica.apply_one(&with_stamp(&TxEntry { attempt: vec![5; 16], ..other_level }, 1_600)).verdict,
         replica.apply_one(&with_stamp(&reader, 1_600)).verdict,
     ];
-    assert!(matches!(verdicts, [ApplyVerdict::Conflict(_), ApplyVerdict::Late, ApplyVerdict::LevelChanged, ApplyVerdict::TimeGuard]));
+    assert!(matches!(
+        verdicts,
+        [ApplyVerdict::Conflict(_), ApplyVerdict::Late, ApplyVerdict::LevelChanged, ApplyVerdict::TimeGuard]
+    ));
     for (space, key, value) in replica.kv.dump() {
         if space == Keyspace::Outcomes {
             assert_golden(&format!("stored.{}", HEXLOWER.encode(&key)), &value);

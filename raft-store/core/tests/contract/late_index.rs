@@ -2,8 +2,10 @@
 //! complete afterwards.
 
 use prost::Message;
-use raft_store_core::backfill::{self, IndexBackfill, BackfillProgress};
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath, Tx};
+use raft_store_core::backfill::{self, BackfillProgress, IndexBackfill};
+use raft_store_core::{
+    AbortError, ClusterLevel, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId, Tx,
+};
 
 use crate::replica::Replica;
 
@@ -135,5 +137,8 @@ fn new_cluster_needs_no_backfill() {
     assert_eq!(fixture.replica.position.level, ClusterLevel::SUPPORTED);
     fixture.set_colour([7], 1);
     assert_eq!(fixture.find_by_colour(1).unwrap(), [7]);
-    assert_eq!(fixture.commit(|tx| backfill::run_step(tx, &IndexBackfill::for_index::<ByColour>())), BackfillProgress::Idle);
+    assert_eq!(
+        fixture.commit(|tx| backfill::run_step(tx, &IndexBackfill::for_index::<ByColour>())),
+        BackfillProgress::Idle
+    );
 }

@@ -1,11 +1,11 @@
 //! Tests of transaction limits, the cluster level, and entries that apply does not support.
 
-use raft_store_core::apply::{FatalApplyError, ApplyPosition, ApplyVerdict, find_early_conflict};
+use raft_store_core::apply::{ApplyPosition, ApplyVerdict, FatalApplyError, find_early_conflict};
 use raft_store_core::layout;
 use raft_store_core::limits::{MAX_ENTRY_BYTES, MAX_GUARDS, MAX_MUTATIONS};
 use raft_store_core::memory::MemoryKv;
 use raft_store_core::wire::{self, guard, mutation};
-use raft_store_core::{Batch, Kv, ClusterLevel, MarkerId, Read, Revision, Tx};
+use raft_store_core::{Batch, ClusterLevel, Kv, MarkerId, Read, Revision, Tx};
 
 use crate::replica::{Replica, with_stamp};
 use crate::tables::{Account, Accounts, LastUse, LastUses, NotBefore, account, key};
@@ -132,7 +132,10 @@ fn entry_from_a_newer_version_stops_the_node_and_writes_nothing() {
         let mut replica = Replica::new();
         let before = replica.kv.dump();
         let stopped = replica.apply(&[Some(unknown)]);
-        assert!(matches!(stopped, Err(FatalApplyError::UnknownEntry(Revision(1)) | FatalApplyError::UnsupportedLevel(_))), "{stopped:?}");
+        assert!(
+            matches!(stopped, Err(FatalApplyError::UnknownEntry(Revision(1)) | FatalApplyError::UnsupportedLevel(_))),
+            "{stopped:?}"
+        );
         assert_eq!(replica.kv.dump(), before);
     }
 }

@@ -3,8 +3,6 @@
 #[cfg(test)]
 mod audit;
 #[cfg(test)]
-mod limits;
-#[cfg(test)]
 mod consistency;
 #[cfg(test)]
 mod dedup;
@@ -16,6 +14,8 @@ mod golden;
 mod keys;
 #[cfg(test)]
 mod late_index;
+#[cfg(test)]
+mod limits;
 #[cfg(test)]
 mod model;
 #[cfg(test)]

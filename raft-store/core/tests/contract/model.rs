@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{AbortError, Index, Table};
 
-use crate::script::{AccountRow, Script, Observation, ScriptTarget, run_script};
+use crate::script::{AccountRow, Observation, Script, ScriptTarget, run_script};
 use crate::tables::{Account, Accounts, ByAlias, ByEmail, key};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -9,14 +9,19 @@ use parking_lot::Mutex;
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::{BoxFuture, TxFn, ViewFn};
 use raft_store_core::{
-    Backend, AuditChain, StoreResponse, EncodedEvent, Freshness, StoreRequest, Revision, Store, StoreError, Timestamp, Tx, TxDecision,
+    AuditChain, Backend, EncodedEvent, Freshness, Revision, Store, StoreError, StoreRequest, StoreResponse, Timestamp,
+    Tx, TxDecision,
 };
 
 /// A backend that evaluates each transaction twice, as after a conflict.
 struct RetryingBackend(Arc<MemoryStore>);
 
 impl Backend for RetryingBackend {
-    fn transact<'a>(&'a self, cx: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+    fn transact<'a>(
+        &'a self,
+        cx: &'a StoreRequest,
+        f: &'a mut TxFn<'_>,
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         self.0.run(|tx| f(tx).map(|_| TxDecision::NoWrite(()))).unwrap();
         self.0.transact(cx, f)
     }

@@ -7,7 +7,7 @@ use raft_store_core::apply::decode;
 use raft_store_core::check::validate_entry;
 use raft_store_core::limits::MAX_ENTRY_BYTES;
 use raft_store_core::wire::{
-    KeyRevision, AuditErase, AuditEvent, AuditPrune, DeleteIf, TxEntry, Guard, IndexPut, Mutation, Put, guard, mutation,
+    AuditErase, AuditEvent, AuditPrune, DeleteIf, Guard, IndexPut, KeyRevision, Mutation, Put, TxEntry, guard, mutation,
 };
 use raft_store_core::{AuditChain, EncodedEvent};
 

@@ -1,7 +1,7 @@
 //! A test replica: a state, its recorded outcomes, and apply.
 
 use prost::Message;
-use raft_store_core::apply::{AppliedEntry, FatalApplyError, Overlay, ApplyPosition, apply};
+use raft_store_core::apply::{AppliedEntry, ApplyPosition, FatalApplyError, Overlay, apply};
 use raft_store_core::memory::{MemoryKv, MemorySnapshot, PlainSealer};
 use raft_store_core::outcomes::Outcomes;
 use raft_store_core::{AbortError, AttemptId, Kv, Revision, Timestamp, Tx, View, wire};
@@ -28,7 +28,10 @@ impl Replica {
 
     /// Applies entries as one batch, starting after the last applied index. `None` represents one of Raft's own
     /// entries.
-    pub(crate) fn apply(&mut self, entries: &[Option<wire::TxEntry>]) -> Result<Vec<Option<AppliedEntry>>, FatalApplyError> {
+    pub(crate) fn apply(
+        &mut self,
+        entries: &[Option<wire::TxEntry>],
+    ) -> Result<Vec<Option<AppliedEntry>>, FatalApplyError> {
         if entries.is_empty() {
             return Ok(Vec::new());
         }

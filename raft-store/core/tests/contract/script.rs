@@ -4,8 +4,8 @@ use proptest::prelude::*;
 use raft_store_core::{AbortError, AuditChain, EncodedEvent, Read, StoredRecord, Tx};
 
 use crate::tables::{
-    Account, AccountKey, Accounts, AccountsWithAlias, ByAlias, ByEmail, InGroup, InRealm, LastUse, LastUses, NotBefore, REALM,
-    key,
+    Account, AccountKey, Accounts, AccountsWithAlias, ByAlias, ByEmail, InGroup, InRealm, LastUse, LastUses, NotBefore,
+    REALM, key,
 };
 
 /// The fields of a new record. It expires `ttl` ms after the evaluation's `now`.

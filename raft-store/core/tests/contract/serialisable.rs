@@ -5,8 +5,8 @@ use raft_store_core::apply::ApplyVerdict;
 use raft_store_core::{AbortError, Read, Tx};
 
 use crate::replica::{Replica, with_stamp};
-use crate::script::{Command, AccountDraft};
-use crate::simulation::{SimulationStep, SimulatedCluster, steps};
+use crate::script::{AccountDraft, Command};
+use crate::simulation::{SimulatedCluster, SimulationStep, steps};
 use crate::tables::{Account, Accounts, ByEmail, InGroup, REALM, account, key};
 
 /// The number of cases, unless `PROPTEST_CASES` requests more.
@@ -114,7 +114,10 @@ fn moving_a_member_in_or_out_changes_the_set() {
     for (number, change) in (10..).step_by(2).zip(changes) {
         let scanned = replica.build_entry(number, 1_000, 2_000, count);
         assert!(replica.commit(number + 1, 1_000, |tx| Ok(change(tx))).0);
-        assert!(matches!(replica.apply_one(&with_stamp(&scanned, 1_000)).verdict, ApplyVerdict::Conflict(_)), "{number}");
+        assert!(
+            matches!(replica.apply_one(&with_stamp(&scanned, 1_000)).verdict, ApplyVerdict::Conflict(_)),
+            "{number}"
+        );
     }
 }
 

@@ -12,7 +12,7 @@ use crate::audit::assert_chain_holds;
 use crate::consistency::assert_consistent;
 use crate::model::Model;
 use crate::replica::{Replica, attempt, with_stamp};
-use crate::script::{Script, Observation, ScriptTarget, row, run_script, script};
+use crate::script::{Observation, Script, ScriptTarget, row, run_script, script};
 use crate::tables::{Accounts, InRealm, REALM};
 
 const ORIGINS: usize = 3;
@@ -102,23 +102,32 @@ impl SimulatedCluster {
                 let ((now, observed), entry) = evaluation.unwrap();
                 self.evaluated.push(PendingEntry { entry, run: Some((script, now, observed)) });
             }
-            SimulationStep::Deliver(choice) if !self.evaluated.is_empty() => self.deliver(choice.index(self.evaluated.len())),
+            SimulationStep::Deliver(choice) if !self.evaluated.is_empty() => {
+                self.deliver(choice.index(self.evaluated.len()))
+            }
             SimulationStep::DeliverLast if !self.evaluated.is_empty() => self.deliver(self.evaluated.len() - 1),
             SimulationStep::Deliver(_) | SimulationStep::DeliverLast => {}
             SimulationStep::CatchUp { origin, entries } => self.catch_up(origin, usize::from(entries)),
             SimulationStep::Restart(origin) => self.origins[origin] = Replica::open(self.origins[origin].kv.clone()),
             SimulationStep::ReadOnly { origin, script } => {
                 self.catch_up(origin, usize::MAX);
-                let run =
-                    self.origins[origin].evaluate(0, self.clock, 0, |tx| Ok((ScriptTarget::now(tx), run_script(tx, &script)?)));
+                let run = self.origins[origin]
+                    .evaluate(0, self.clock, 0, |tx| Ok((ScriptTarget::now(tx), run_script(tx, &script)?)));
                 let ((now, observed), _) = run.unwrap();
-                assert_eq!(observed, self.model.run_read_only(&script, now), "an answer at {}: {script:?}", self.log.len());
+                assert_eq!(
+                    observed,
+                    self.model.run_read_only(&script, now),
+                    "an answer at {}: {script:?}",
+                    self.log.len()
+                );
             }
             SimulationStep::Sweep => {
                 let number = attempt(self.evaluated.len() as u64);
                 let now = Timestamp(self.clock);
                 let tables = [TableDescriptor::for_table::<Accounts>()];
-                let entry = sweep::build_next_entry(&self.leader.snapshot(), &tables, 1, now, number, now.plus_ms(1_000)).unwrap();
+                let entry =
+                    sweep::build_next_entry(&self.leader.snapshot(), &tables, 1, now, number, now.plus_ms(1_000))
+                        .unwrap();
                 self.evaluated.extend(entry.map(|entry| PendingEntry { entry, run: None }));
             }
             SimulationStep::Blank => self.append(None),
@@ -150,7 +159,11 @@ impl SimulatedCluster {
         if applied.verdict == ApplyVerdict::Committed {
             if let Some((script, now, observed)) = &self.evaluated[choice].run {
                 self.commits += 1;
-                assert_eq!(*observed, self.model.commit(script, *now, applied.stamp.0, index), "entry {index}: {script:?}");
+                assert_eq!(
+                    *observed,
+                    self.model.commit(script, *now, applied.stamp.0, index),
+                    "entry {index}: {script:?}"
+                );
             }
             self.assert_model_is_visible();
         }

@@ -2,7 +2,8 @@
 
 use prost::Message;
 use raft_store_core::{
-    BlindWriteTable, Index, IndexId, Marker, MarkerId, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp, UniqueIndex,
+    BlindWriteTable, Index, IndexId, Marker, MarkerId, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp,
+    UniqueIndex,
 };
 
 /// Realm and number.

@@ -1,7 +1,7 @@
 //! Tests of writes: replacing records, preserving fields and rejecting duplicates.
 
 use raft_store_core::memory::MemoryStore;
-use raft_store_core::{TableDescriptor, Read, StoreError, Timestamp, TxDecision};
+use raft_store_core::{Read, StoreError, TableDescriptor, Timestamp, TxDecision};
 
 use crate::consistency::assert_consistent;
 use crate::replica::Replica;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::{FakeDisk, FakeSnapshot, Families, FamilyMap, not_found_error};
-use crate::disk::engine::{EngineSnapshot, EngineReader, SortedRunWriter, Volume};
+use crate::disk::engine::{EngineReader, EngineSnapshot, SortedRunWriter, Volume};
 
 /// The content at a path. It always survives crashes.
 pub(super) enum FakeFile {

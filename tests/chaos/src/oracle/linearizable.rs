@@ -10,7 +10,7 @@ use todc_utils::linearizability::WGLChecker;
 use todc_utils::linearizability::history::{Action, History};
 use todc_utils::specifications::Specification;
 
-use super::{WriteOutcome, TimeInterval};
+use super::{TimeInterval, WriteOutcome};
 use crate::verdict::Violation;
 
 /// Maximum number of operations on one register. The cost of the search grows with their number.
@@ -85,26 +85,41 @@ mod tests {
 
     #[test]
     fn stale_read_after_a_newer_value_is_not_linearizable() {
-        let valid =
-            vec![(interval(0, 10), RegisterOp::Write(1, SUCCEEDED)), (interval(2, 5), RegisterOp::Read(0)), (interval(6, 9), RegisterOp::Read(1))];
+        let valid = vec![
+            (interval(0, 10), RegisterOp::Write(1, SUCCEEDED)),
+            (interval(2, 5), RegisterOp::Read(0)),
+            (interval(6, 9), RegisterOp::Read(1)),
+        ];
         assert_eq!(check("r", &valid), None);
         let stale = vec![(interval(0, 10), RegisterOp::Write(1, SUCCEEDED)), (interval(11, 12), RegisterOp::Read(0))];
         assert!(check("r", &stale).is_some());
-        let back =
-            vec![(interval(0, 10), RegisterOp::Write(1, SUCCEEDED)), (interval(2, 5), RegisterOp::Read(1)), (interval(6, 9), RegisterOp::Read(0))];
+        let back = vec![
+            (interval(0, 10), RegisterOp::Write(1, SUCCEEDED)),
+            (interval(2, 5), RegisterOp::Read(1)),
+            (interval(6, 9), RegisterOp::Read(0)),
+        ];
         assert!(check("r", &back).is_some());
     }
 
     #[test]
     fn unknown_write_may_take_effect_late_or_never_but_cannot_be_undone() {
         let unknown = RegisterOp::Write(1, WriteOutcome::Unknown);
-        let late = vec![(interval(0, 1), unknown), (interval(5, 6), RegisterOp::Read(0)), (interval(9, 10), RegisterOp::Read(1))];
+        let late = vec![
+            (interval(0, 1), unknown),
+            (interval(5, 6), RegisterOp::Read(0)),
+            (interval(9, 10), RegisterOp::Read(1)),
+        ];
         assert_eq!(check("r", &late), None);
         let never = vec![(interval(0, 1), unknown), (interval(5, 6), RegisterOp::Read(0))];
         assert_eq!(check("r", &never), None);
-        let undone = vec![(interval(0, 1), unknown), (interval(5, 6), RegisterOp::Read(1)), (interval(9, 10), RegisterOp::Read(0))];
+        let undone = vec![
+            (interval(0, 1), unknown),
+            (interval(5, 6), RegisterOp::Read(1)),
+            (interval(9, 10), RegisterOp::Read(0)),
+        ];
         assert!(check("r", &undone).is_some());
-        let error = vec![(interval(0, 1), RegisterOp::Write(1, WriteOutcome::Rejected)), (interval(5, 6), RegisterOp::Read(1))];
+        let error =
+            vec![(interval(0, 1), RegisterOp::Write(1, WriteOutcome::Rejected)), (interval(5, 6), RegisterOp::Read(1))];
         assert!(check("r", &error).is_some());
     }
 

@@ -5,9 +5,9 @@
 //! so, or may never.
 
 pub(crate) mod linearizable;
+pub(crate) mod revocation;
 pub(crate) mod single_use;
 pub(crate) mod suspension;
-pub(crate) mod revocation;
 pub(crate) mod unavailability;
 pub(crate) mod uniqueness;
 

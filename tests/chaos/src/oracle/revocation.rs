@@ -1,6 +1,6 @@
 //! I4: a revoked token stays inactive on every replica. A token that was never revoked is active.
 
-use super::{WriteOutcome, TimeInterval};
+use super::{TimeInterval, WriteOutcome};
 use crate::verdict::Violation;
 
 /// The revocations and introspections of one token.
@@ -24,7 +24,12 @@ impl TokenHistory {
     /// message.
     pub(crate) fn check(&self, number: usize) -> Option<Violation> {
         let revocation = self.first_revocation();
-        let first_attempt = self.revocations.iter().filter(|(_, outcome)| *outcome != WriteOutcome::Rejected).map(|(span, _)| span.start).min();
+        let first_attempt = self
+            .revocations
+            .iter()
+            .filter(|(_, outcome)| *outcome != WriteOutcome::Rejected)
+            .map(|(span, _)| span.start)
+            .min();
         for (node, span, active) in &self.introspections {
             let node = node + 1;
             if let (true, Some(revocation)) = (*active, revocation.filter(|revocation| span.is_after(*revocation))) {
@@ -50,7 +55,10 @@ mod tests {
     use super::super::interval;
     use super::*;
 
-    fn violated_invariant(revocations: &[(TimeInterval, WriteOutcome)], introspections: &[(TimeInterval, bool)]) -> Option<&'static str> {
+    fn violated_invariant(
+        revocations: &[(TimeInterval, WriteOutcome)],
+        introspections: &[(TimeInterval, bool)],
+    ) -> Option<&'static str> {
         let introspections = introspections.iter().map(|(span, active)| (0, *span, *active)).collect();
         let history = TokenHistory { token: String::new(), revocations: revocations.to_vec(), introspections };
         history.check(0).map(|violation| violation.invariant)
@@ -59,14 +67,29 @@ mod tests {
     #[test]
     fn active_token_is_a_violation_after_its_revocation_but_not_during_it() {
         let revocations = [(interval(10, 20), WriteOutcome::Succeeded)];
-        assert_eq!(violated_invariant(&revocations, &[(interval(0, 5), true), (interval(12, 25), true), (interval(12, 15), false)]), None);
+        assert_eq!(
+            violated_invariant(
+                &revocations,
+                &[(interval(0, 5), true), (interval(12, 25), true), (interval(12, 15), false)]
+            ),
+            None
+        );
         assert_eq!(violated_invariant(&revocations, &[(interval(21, 25), true)]), Some("I4"));
-        assert_eq!(violated_invariant(&[(interval(10, 20), WriteOutcome::Unknown)], &[(interval(21, 25), true), (interval(21, 25), false)]), None);
+        assert_eq!(
+            violated_invariant(
+                &[(interval(10, 20), WriteOutcome::Unknown)],
+                &[(interval(21, 25), true), (interval(21, 25), false)]
+            ),
+            None
+        );
     }
 
     #[test]
     fn inactive_token_is_a_violation_before_any_revocation() {
-        assert_eq!(violated_invariant(&[(interval(10, 20), WriteOutcome::Succeeded)], &[(interval(0, 5), false)]), Some("I3"));
+        assert_eq!(
+            violated_invariant(&[(interval(10, 20), WriteOutcome::Succeeded)], &[(interval(0, 5), false)]),
+            Some("I3")
+        );
         assert_eq!(violated_invariant(&[], &[(interval(0, 5), false)]), Some("I3"));
     }
 }

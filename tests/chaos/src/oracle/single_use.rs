@@ -60,18 +60,19 @@ impl CredentialHistory {
 
     /// Returns a violation if the credential was accepted too often.
     pub(crate) fn check(&self) -> Option<Violation> {
-        let granted: Vec<&str> = self
-            .attempts
-            .iter()
-            .filter_map(
-                |(_, outcome)| if let RedemptionOutcome::Granted(refresh) = outcome { Some(refresh.as_str()) } else { None },
-            )
-            .collect();
+        let granted: Vec<&str> =
+            self.attempts
+                .iter()
+                .filter_map(|(_, outcome)| {
+                    if let RedemptionOutcome::Granted(refresh) = outcome { Some(refresh.as_str()) } else { None }
+                })
+                .collect();
         let times = self.attempts.len();
         match self.kind {
-            CredentialKind::Code if granted.len() > 1 => {
-                Some(Violation::new("I7", format!("a code presented {times} times was redeemed {} times", granted.len())))
-            }
+            CredentialKind::Code if granted.len() > 1 => Some(Violation::new(
+                "I7",
+                format!("a code presented {times} times was redeemed {} times", granted.len()),
+            )),
             CredentialKind::Strict if granted.len() > 1 => Some(Violation::new(
                 "I6",
                 format!("a refresh token presented {times} times was accepted {} times", granted.len()),
@@ -87,15 +88,17 @@ impl CredentialHistory {
                 "I7",
                 format!("a second-factor code presented {times} times was accepted {} times", granted.len()),
             )),
-            CredentialKind::Proof if granted.len() > 1 => {
-                Some(Violation::new("I7", format!("a proof presented {times} times was accepted {} times", granted.len())))
-            }
+            CredentialKind::Proof if granted.len() > 1 => Some(Violation::new(
+                "I7",
+                format!("a proof presented {times} times was accepted {} times", granted.len()),
+            )),
             CredentialKind::Pushed if granted.len() > 1 => {
                 Some(Violation::new("I7", format!("a pushed authorization request produced {} codes", granted.len())))
             }
-            CredentialKind::Device if granted.iter().collect::<BTreeSet<_>>().len() > 1 => {
-                Some(Violation::new("I8", format!("a device code presented {times} times produced several refresh tokens")))
-            }
+            CredentialKind::Device if granted.iter().collect::<BTreeSet<_>>().len() > 1 => Some(Violation::new(
+                "I8",
+                format!("a device code presented {times} times produced several refresh tokens"),
+            )),
             CredentialKind::Code
             | CredentialKind::Assertion
             | CredentialKind::Factor
@@ -121,7 +124,10 @@ mod tests {
     #[test]
     fn second_success_is_a_violation_unless_it_repeats_the_successor_within_the_grace_period() {
         let (one, two) = (RedemptionOutcome::Granted("1".to_owned()), RedemptionOutcome::Granted("2".to_owned()));
-        assert_eq!(check(CredentialKind::Code, &[one.clone(), RedemptionOutcome::Rejected, RedemptionOutcome::Unknown]), None);
+        assert_eq!(
+            check(CredentialKind::Code, &[one.clone(), RedemptionOutcome::Rejected, RedemptionOutcome::Unknown]),
+            None
+        );
         assert_eq!(check(CredentialKind::Code, &[one.clone(), one.clone()]), Some("I7"));
         assert_eq!(check(CredentialKind::Assertion, &[one.clone(), RedemptionOutcome::Rejected]), None);
         assert_eq!(check(CredentialKind::Assertion, &[one.clone(), one.clone()]), Some("I7"));

@@ -1,6 +1,6 @@
 //! I5: every replica rejects the tokens of a suspended user until the user is resumed.
 
-use super::{WriteOutcome, TimeInterval};
+use super::{TimeInterval, WriteOutcome};
 use crate::verdict::Violation;
 
 /// One suspension, and the attempts to use the user's earlier tokens during and after it.
@@ -17,10 +17,18 @@ impl Suspension {
     /// Returns a violation if an attempt that began after the acknowledged suspension succeeded.
     pub(crate) fn check(&self) -> Option<Violation> {
         let (suspension, _) = self.request.filter(|(_, outcome)| *outcome == WriteOutcome::Succeeded)?;
-        self.attempts.iter().find(|(_, _, span, was_accepted)| *was_accepted && span.is_after(suspension)).map(|(node, credential, span, _)| {
-            let delay = span.start.duration_since(suspension.end);
-            Violation::new("I5", format!("{credential} was accepted at node {} {delay:?} after a suspension was acknowledged", node + 1))
-        })
+        self.attempts.iter().find(|(_, _, span, was_accepted)| *was_accepted && span.is_after(suspension)).map(
+            |(node, credential, span, _)| {
+                let delay = span.start.duration_since(suspension.end);
+                Violation::new(
+                    "I5",
+                    format!(
+                        "{credential} was accepted at node {} {delay:?} after a suspension was acknowledged",
+                        node + 1
+                    ),
+                )
+            },
+        )
     }
 }
 
@@ -32,7 +40,8 @@ mod tests {
     #[test]
     fn success_after_an_acknowledged_suspension_is_a_violation() {
         let attempts = |at| vec![(0, "a refresh", at, true), (1, "userinfo", interval(50, 60), false)];
-        let check = |outcome, at| Suspension { request: Some((interval(10, 20), outcome)), attempts: attempts(at) }.check();
+        let check =
+            |outcome, at| Suspension { request: Some((interval(10, 20), outcome)), attempts: attempts(at) }.check();
         assert_eq!(check(WriteOutcome::Succeeded, interval(5, 30)), None);
         assert_eq!(check(WriteOutcome::Unknown, interval(21, 30)), None);
         assert!(check(WriteOutcome::Succeeded, interval(21, 30)).is_some());

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{WriteOutcome, TimeInterval};
+use super::{TimeInterval, WriteOutcome};
 use crate::verdict::Violation;
 
 /// All attempts to create a user with one name: the timing, the outcome, and the user ID if one was returned.
@@ -19,7 +19,10 @@ pub(crate) fn check(names: &BTreeMap<String, CreationAttempts>) -> Vec<Violation
             violations.push(Violation::new("I9", format!("{created} users were created with the name {name}")));
         }
         if rejected == attempts.len() && rejected > 0 {
-            violations.push(Violation::new("I9", format!("no user got the name {name}: all {rejected} attempts were rejected")));
+            violations.push(Violation::new(
+                "I9",
+                format!("no user got the name {name}: all {rejected} attempts were rejected"),
+            ));
         }
     }
     violations

@@ -13,14 +13,14 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use tempfile::TempDir;
-use woad_tests::{Node, read_dir_contents, eventually, program, read_replicated_state};
+use woad_tests::{Node, eventually, find_program, read_dir_contents, read_replicated_state};
 
 use super::corruption::{copy_dir, flip_byte};
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Scenario;
-use crate::verdict::{OrViolation as _, Violation};
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::verdict::{OrViolation as _, Violation};
 use woad_tests::tools::run;
 
 /// The state is small, and the leader checks the schedule twice a second. After a failure it may wait for half a
@@ -152,7 +152,8 @@ async fn restore_under_load(ctx: &mut ScenarioRun) -> Result<()> {
     let paths = before.keys().chain(after.keys());
     let differences: Vec<&String> = paths.filter(|path| before.get(*path) != after.get(*path)).take(3).collect();
     if !differences.is_empty() {
-        ctx.violations.push(Violation::new("I19", format!("the restored state differs from the original: {differences:?}")));
+        ctx.violations
+            .push(Violation::new("I19", format!("the restored state differs from the original: {differences:?}")));
     }
     ctx.check_old_member_excluded(*first, old).await?;
     for node_index in rest {
@@ -210,7 +211,11 @@ async fn corrupted_backup(ctx: &mut ScenarioRun) -> Result<()> {
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         let node = ctx.node(follower)?;
         fs::write(&path, original.get(..original.len() / 2).unwrap_or_default())?;
-        cases.push((format!("{name}, truncated"), name.clone(), run_restore(node, Some(&scratch), &dir, &bundle, &[])?));
+        cases.push((
+            format!("{name}, truncated"),
+            name.clone(),
+            run_restore(node, Some(&scratch), &dir, &bundle, &[])?,
+        ));
         fs::write(&path, &original)?;
         flip_byte(&path, 1, 2)?;
         cases.push((format!("{name}, tampered"), name, run_restore(node, Some(&scratch), &dir, &bundle, &[])?));
@@ -260,12 +265,14 @@ async fn kill_leader_during_backup(ctx: &mut ScenarioRun) -> Result<()> {
         let was_interrupted = has_unfinished_backup(dir);
         ctx.record_activations(usize::from(was_interrupted));
         let survivors = ctx.fixture.running_nodes();
-        let new_leader = ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
+        let new_leader =
+            ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
         if was_interrupted {
             // The new leader starts again, and ignores the unfinished backup of the killed one.
             let listing = ctx.wait_for_backup(new_leader, dir).await?;
             let from = dir.to_str().context("the path is not UTF-8")?;
-            ctx.run_woadctl(new_leader, &["backup", "verify", "--from", from]).or_violation("I19", "verifying the new leader's backup")?;
+            ctx.run_woadctl(new_leader, &["backup", "verify", "--from", from])
+                .or_violation("I19", "verifying the new leader's backup")?;
             let creator = listing.pointer("/cluster/backups/0/node").and_then(Value::as_u64);
             let unfinished = listing.pointer("/cluster/incomplete").and_then(Value::as_array).map_or(0, Vec::len);
             ctx.add_note(format!("node {creator:?} created the next backup; {unfinished} unfinished backups remain"));

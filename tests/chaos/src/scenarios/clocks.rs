@@ -7,11 +7,11 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use woad_tests::{FakeClock, eventually};
 
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Scenario;
-use crate::verdict::{OrViolation as _, Violation};
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::verdict::{OrViolation as _, Violation};
 use woad_tests::tools::run_line;
 
 /// Longer than the lifetime of any token in the workload: a node that trusted this clock would consider the records
@@ -77,7 +77,9 @@ async fn expire_certificates(ctx: &mut ScenarioRun) -> Result<()> {
     fs::write(&file, "+0\n")?;
     let node = ctx.node(target)?;
     let poll = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 200).map(drop);
-    let recovery = eventually("the node is ready again", RECONNECT_TIMEOUT, poll).await.or_violation("F47", "with the correct clock, without a restart")?;
+    let recovery = eventually("the node is ready again", RECONNECT_TIMEOUT, poll)
+        .await
+        .or_violation("F47", "with the correct clock, without a restart")?;
     ctx.add_note(format!("ready {:.2?} after its clock was corrected", recovery.1));
     ctx.restart_with_real_clock(target).await
 }
@@ -111,9 +113,11 @@ impl ScenarioRun {
     async fn check_cluster_time(&mut self, before_ms: u64, allowed: Duration) -> Result<()> {
         let participants = self.participants();
         let issuing_node = participants.nodes.first().context("no node is running")?;
-        let token = issuing_node.https.obtain_token(&participants.client).await.or_violation("I20", "requesting a token")?;
+        let token =
+            issuing_node.https.obtain_token(&participants.client).await.or_violation("I20", "requesting a token")?;
         for target in &participants.nodes {
-            let response = target.https.introspect(&participants.client, &token).await.or_violation("I20", "introspection")?;
+            let response =
+                target.https.introspect(&participants.client, &token).await.or_violation("I20", "introspection")?;
             if response.active() == Some(false) {
                 let observed = format!("node {} reports a new token as inactive", target.index + 1);
                 self.violations.push(Violation::new("I20", observed));

@@ -8,12 +8,12 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, ensure};
 use woad_tests::eventually;
 
-use crate::scenario_run::ScenarioRun;
 use crate::agreement;
 use crate::cli::Profile;
-use crate::scenario::Scenario;
-use crate::verdict::{OrViolation as _, Violation};
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::verdict::{OrViolation as _, Violation};
 
 /// A smaller write-ahead log may consist only of its tail, and a corrupted tail counts as a torn write.
 const MIN_WAL_BYTES: u64 = 48 * 1024;
@@ -156,12 +156,15 @@ impl ScenarioRun {
     pub(crate) async fn expect_startup_failure(&mut self, index: usize, expected_messages: &[&str]) -> Result<()> {
         self.node_mut(index)?.start(None)?;
         let exit = tokio::time::timeout(DETECTION_TIMEOUT, self.node_mut(index)?.wait_for_exit()).await;
-        let status =
-            exit.map_err(anyhow::Error::from).and_then(|exit| exit).or_violation("refusal", "a node keeps running on corrupted data")?;
+        let status = exit
+            .map_err(anyhow::Error::from)
+            .and_then(|exit| exit)
+            .or_violation("refusal", "a node keeps running on corrupted data")?;
         let log = self.node(index)?.log();
         let output = log.rsplit("---- start").next().unwrap_or_default();
         if status.success() || !expected_messages.iter().any(|expected| output.contains(expected)) {
-            let message = format!("node {} exited with {status} without logging any of {expected_messages:?}", index + 1);
+            let message =
+                format!("node {} exited with {status} without logging any of {expected_messages:?}", index + 1);
             self.violations.push(Violation::new("refusal", message));
         }
         self.record_activations(1);
@@ -175,8 +178,13 @@ impl ScenarioRun {
         let address = self.node(index)?.peer_address.to_string();
         let status = self.node(first)?.status().await?;
         let members = status.get("members").and_then(serde_json::Value::as_array).context("members")?;
-        let has_address = |member: &&serde_json::Value| member.get("peer_address").and_then(|at| at.as_str()) == Some(&address);
-        let old = members.iter().find(has_address).and_then(|member| member.get("id")?.as_u64()).context("the old member is not in the cluster")?;
+        let has_address =
+            |member: &&serde_json::Value| member.get("peer_address").and_then(|at| at.as_str()) == Some(&address);
+        let old = members
+            .iter()
+            .find(has_address)
+            .and_then(|member| member.get("id")?.as_u64())
+            .context("the old member is not in the cluster")?;
         self.wipe_data_dir(index)?;
         self.remove_member(first, old).await?;
         self.fixture.cluster.join(index).await.or_violation("I14", "joining a replacement node")
@@ -362,7 +370,8 @@ async fn rolled_back_data_dir(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.wait_for_writes().await?;
     ctx.node_mut(follower)?.terminate().await?;
     fs::remove_dir_all(&data)?;
-    fs::rename(&saved_dir, &data).or_else(|_| copy_dir(&saved_dir, &data).and_then(|()| Ok(fs::remove_dir_all(&saved_dir)?)))?;
+    fs::rename(&saved_dir, &data)
+        .or_else(|_| copy_dir(&saved_dir, &data).and_then(|()| Ok(fs::remove_dir_all(&saved_dir)?)))?;
     ctx.node_mut(follower)?.start(None)?;
     ctx.record_activations(1);
     ctx.expect_never_ready(follower).await?;

@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use anyhow::Result;
 
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::testbed::tracer::SyscallTracer;
-use crate::scenario::Scenario;
-use crate::verdict::OrViolation as _;
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::testbed::tracer::SyscallTracer;
+use crate::verdict::OrViolation as _;
 
 /// A node under load makes the system call within this time. The scenario does not wait for a later one.
 const SYSCALL_TIMEOUT: Duration = Duration::from_secs(8);
@@ -101,7 +101,8 @@ impl ScenarioRun {
     /// return.
     async fn crash_at_syscall(&mut self, index: usize, syscalls: &str, occurrence: u32) -> Result<bool> {
         let pid = self.node(index)?.process_id()?;
-        let tracer = SyscallTracer::attach(self.testbed.dir(), pid, syscalls, &format!("signal=KILL:when={occurrence}"))?;
+        let tracer =
+            SyscallTracer::attach(self.testbed.dir(), pid, syscalls, &format!("signal=KILL:when={occurrence}"))?;
         let exit = tokio::time::timeout(SYSCALL_TIMEOUT, self.node_mut(index)?.wait_for_exit()).await;
         drop(tracer);
         let has_crashed = exit.is_ok();

@@ -4,12 +4,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 
-use crate::scenario_run::{ScenarioRun, recovery_timeout};
 use crate::cli::Profile;
-use crate::testbed::tracer::SyscallTracer;
-use crate::scenario::Scenario;
-use crate::verdict::{OrViolation as _, Violation};
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::{ScenarioRun, recovery_timeout};
+use crate::testbed::tracer::SyscallTracer;
+use crate::verdict::{OrViolation as _, Violation};
 use woad_tests::eventually;
 use woad_tests::tools::run;
 
@@ -117,7 +117,8 @@ async fn full_disk(ctx: &mut ScenarioRun, affected: AffectedNodes) -> Result<()>
     }
     if affected != AffectedNodes::All {
         ctx.wait_for_writes().await.or_violation("I14", "while one disk is full")?;
-        let others: Vec<usize> = ctx.fixture.running_nodes().into_iter().filter(|index| !indices.contains(index)).collect();
+        let others: Vec<usize> =
+            ctx.fixture.running_nodes().into_iter().filter(|index| !indices.contains(index)).collect();
         let gap = ctx.longest_write_gap(&others, start);
         ctx.add_note(format!("writes stalled for {gap:.2?} at the other nodes"));
     }
@@ -138,18 +139,24 @@ async fn full_disk(ctx: &mut ScenarioRun, affected: AffectedNodes) -> Result<()>
         }
         are_ready.then_some(())
     };
-    eventually("the nodes are ready", recovery_timeout(), are_ready).await.map(drop).or_violation("I14", "after freeing disk space")
+    eventually("the nodes are ready", recovery_timeout(), are_ready)
+        .await
+        .map(drop)
+        .or_violation("I14", "after freeing disk space")
 }
 
 /// Fails one flush. The contents of the disk are then unknown, so the node must exit and acknowledge nothing more.
 async fn failed_flush(ctx: &mut ScenarioRun) -> Result<()> {
     let leader = ctx.fixture.leader().await?;
-    let tracer = SyscallTracer::attach(ctx.testbed.dir(), ctx.node(leader)?.process_id()?, FLUSH_SYSCALLS, "error=EIO:when=1")?;
+    let tracer =
+        SyscallTracer::attach(ctx.testbed.dir(), ctx.node(leader)?.process_id()?, FLUSH_SYSCALLS, "error=EIO:when=1")?;
     let exit = tokio::time::timeout(EXIT_TIMEOUT, ctx.node_mut(leader)?.wait_for_exit()).await;
     ctx.record_activations(tracer.injection_count());
     drop(tracer);
-    let status =
-        exit.map_err(anyhow::Error::from).and_then(|exit| exit).or_violation("fail-stop", "the node keeps running after EIO")?;
+    let status = exit
+        .map_err(anyhow::Error::from)
+        .and_then(|exit| exit)
+        .or_violation("fail-stop", "the node keeps running after EIO")?;
     if status.success() {
         ctx.violations.push(Violation::new("fail-stop", "the node exited successfully after a failed flush"));
     }
@@ -168,10 +175,13 @@ async fn read_only_disk(ctx: &mut ScenarioRun) -> Result<()> {
     // Only some kernels show this in the mount flags.
     let error_kind = std::fs::File::create(mount.join("anything")).err().map(|error| error.kind());
     ctx.record_activations(usize::from(error_kind == Some(std::io::ErrorKind::ReadOnlyFilesystem)));
-    let status =
-        exit.map_err(anyhow::Error::from).and_then(|exit| exit).or_violation("fail-stop", "the node keeps running on a read-only disk")?;
+    let status = exit
+        .map_err(anyhow::Error::from)
+        .and_then(|exit| exit)
+        .or_violation("fail-stop", "the node keeps running on a read-only disk")?;
     if status.success() {
-        ctx.violations.push(Violation::new("fail-stop", "the node exited successfully after its disk became read-only"));
+        ctx.violations
+            .push(Violation::new("fail-stop", "the node exited successfully after its disk became read-only"));
     }
     ctx.wait_for_writes().await.or_violation("I14", "without the failed node")?;
     ctx.fixture.disk(follower)?.power_on()?;

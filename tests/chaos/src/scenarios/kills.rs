@@ -4,11 +4,11 @@ use std::time::{Duration, Instant};
 
 use anyhow::Result;
 
-use crate::scenario_run::{ScenarioRun, recovery_timeout};
 use crate::cli::Profile;
-use crate::scenario::Scenario;
-use crate::verdict::{OrViolation as _, Violation};
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::{ScenarioRun, recovery_timeout};
+use crate::verdict::{OrViolation as _, Violation};
 
 /// The guarantee is 2 s. Development builds on a shared machine are allowed more.
 pub(crate) const MAX_WRITE_GAP: Duration = Duration::from_secs(5);
@@ -64,7 +64,8 @@ impl ScenarioRun {
             self.violations.push(Violation::new("I14", format!("no write for {gap:?} at the surviving nodes")));
         }
         if failure_count > 0 {
-            let message = format!("{failure_count} token requests failed at the surviving nodes, with statuses {failed:?}");
+            let message =
+                format!("{failure_count} token requests failed at the surviving nodes, with statuses {failed:?}");
             self.violations.push(Violation::new("tokens", message));
         }
     }
@@ -83,7 +84,8 @@ async fn kill_leader(ctx: &mut ScenarioRun) -> Result<()> {
     let survivors: Vec<usize> = running.into_iter().filter(|index| *index != leader).collect();
     let killed_at = Instant::now();
     ctx.node_mut(leader)?.kill().await?;
-    let new_leader = ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
+    let new_leader =
+        ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
     ctx.record_activations(usize::from(new_leader != leader));
     ctx.run_for(OBSERVATION_PERIOD).await;
     ctx.wait_for_writes().await.or_violation("I14", "without the old leader")?;

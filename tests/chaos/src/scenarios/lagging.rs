@@ -5,11 +5,11 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use woad_tests::eventually;
 
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Scenario;
-use crate::verdict::OrViolation as _;
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::verdict::OrViolation as _;
 
 /// Longer than the keep-alive interval and timeout of a peer connection together.
 const DISCONNECT_DELAY: Duration = Duration::from_secs(5);

@@ -8,11 +8,11 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Scenario;
-use crate::verdict::{OrViolation as _, Violation};
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::verdict::{OrViolation as _, Violation};
 use woad_tests::tools::run_line;
 
 const FAULT_DURATION: Duration = Duration::from_secs(5);
@@ -67,7 +67,9 @@ impl Cgroup {
         let name = std::env::var("WOAD_CHAOS_FOLDER").unwrap_or_default();
         let name = name.rsplit('/').next().unwrap_or_default().to_owned();
         let path = PathBuf::from(format!("/sys/fs/cgroup/{controller}/{name}-{index}"));
-        std::fs::create_dir(&path).with_context(|| format!("cannot create the control group {}; is its controller mounted?", path.display()))?;
+        std::fs::create_dir(&path).with_context(|| {
+            format!("cannot create the control group {}; is its controller mounted?", path.display())
+        })?;
         Ok(Self(path))
     }
 
@@ -134,7 +136,10 @@ async fn limit_cpu(ctx: &mut ScenarioRun) -> Result<()> {
     let writes = ctx.recorder().lock().acknowledged.iter().filter(|at| **at > start).count();
     ctx.add_note(format!("{writes} writes and {new_terms} new terms in {:?}", FAULT_DURATION * 2));
     if new_terms > 3 || writes == 0 {
-        ctx.violations.push(Violation::new("I14", format!("a slow leader resulted in {new_terms} new terms and {writes} writes")));
+        ctx.violations.push(Violation::new(
+            "I14",
+            format!("a slow leader resulted in {new_terms} new terms and {writes} writes"),
+        ));
     }
     Ok(())
 }
@@ -167,8 +172,13 @@ async fn connection_flood(ctx: &mut ScenarioRun) -> Result<()> {
     let leader = ctx.fixture.leader().await?;
     let (https, peer) = (ctx.node(leader)?.https_address, ctx.node(leader)?.peer_address);
     let (start, term) = (Instant::now(), ctx.fixture.monitor.highest_term());
-    let (https_streams, peer_streams) = tokio::join!(open_idle_connections(https, IDLE_CONNECTIONS), open_idle_connections(peer, IDLE_CONNECTIONS));
-    ctx.add_note(format!("{} connections to the HTTPS port, {} to the peer port", https_streams.len(), peer_streams.len()));
+    let (https_streams, peer_streams) =
+        tokio::join!(open_idle_connections(https, IDLE_CONNECTIONS), open_idle_connections(peer, IDLE_CONNECTIONS));
+    ctx.add_note(format!(
+        "{} connections to the HTTPS port, {} to the peer port",
+        https_streams.len(),
+        peer_streams.len()
+    ));
     ctx.record_activations(https_streams.len() + peer_streams.len());
     ctx.run_for(FAULT_DURATION).await;
     let others = ctx.other_nodes(leader);
@@ -205,7 +215,8 @@ async fn exhaust_file_descriptors(ctx: &mut ScenarioRun) -> Result<()> {
 async fn login_flood(ctx: &mut ScenarioRun) -> Result<()> {
     let participants = ctx.participants();
     let index = ctx.fixture.follower().await?;
-    let connected = participants.nodes.iter().find(|it| it.index == index).context("the node is not part of the workload")?.clone();
+    let connected =
+        participants.nodes.iter().find(|it| it.index == index).context("the node is not part of the workload")?.clone();
     let (user, _) = participants.users.first().context("no user")?.clone();
     let issuer = participants.realm.issuer.clone();
     let mut tasks = JoinSet::new();

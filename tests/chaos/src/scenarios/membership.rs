@@ -8,12 +8,12 @@ use anyhow::{Context as _, Result};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
+use crate::fixture::ClusterSetup;
 use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
 use crate::traffic::Participants;
 use crate::verdict::{OrViolation as _, Violation};
-use crate::fixture::ClusterSetup;
 
 const RETRYING_CLIENTS: usize = 4;
 
@@ -52,7 +52,8 @@ async fn run_retrying_client(
     let (mut sent, mut failed) = (0, 0);
     let count = participants.nodes.len();
     while !stop.is_cancelled() {
-        let (primary, fallback) = (participants.nodes.get((first + sent) % count), participants.nodes.get((first + sent + 1) % count));
+        let (primary, fallback) =
+            (participants.nodes.get((first + sent) % count), participants.nodes.get((first + sent + 1) % count));
         let (Some(primary), Some(fallback)) = (primary, fallback) else { break };
         if primary.https.obtain_token(&participants.client).await.is_err() {
             retries.fetch_add(1, Ordering::Relaxed);
@@ -108,7 +109,8 @@ async fn rolling_restart(ctx: &mut ScenarioRun) -> Result<()> {
     for index in ctx.fixture.running_nodes() {
         let (status, elapsed) = ctx.node_mut(index)?.terminate().await?;
         if !status.success() || elapsed > MAX_SHUTDOWN_TIME {
-            ctx.violations.push(Violation::new("F41", format!("node {} exited with {status} after {elapsed:?}", index + 1)));
+            ctx.violations
+                .push(Violation::new("F41", format!("node {} exited with {status} after {elapsed:?}", index + 1)));
         }
         ctx.restart_node(index).await?;
         ctx.fixture.leader().await.or_violation("I14", "waiting for a leader")?;
@@ -157,7 +159,11 @@ async fn join_and_remove(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.record_activations(1);
     ctx.removed_nodes.insert(leader);
     let rest = ctx.other_nodes(leader);
-    ctx.fixture.cluster.wait_for_leader(&rest).await.or_violation("I14", "electing a leader among the remaining nodes")?;
+    ctx.fixture
+        .cluster
+        .wait_for_leader(&rest)
+        .await
+        .or_violation("I14", "electing a leader among the remaining nodes")?;
     ctx.wait_for_writes().await.or_violation("I14", "without the old leader")?;
     // F44: the removed node comes back with its old data and must not disturb the cluster.
     let term = ctx.fixture.monitor.highest_term();

@@ -2,21 +2,21 @@
 
 mod backups;
 mod clocks;
-mod crashes;
 mod corruption;
+mod crashes;
 mod disks;
 mod kills;
 mod lagging;
 mod limits;
 mod membership;
-mod peer_proxy;
 mod network;
 mod partitions;
 mod pauses;
+mod peer_proxy;
 mod poison;
 mod power;
-mod slow_drain;
 mod rotation_and_recovery;
+mod slow_drain;
 mod upgrade;
 
 use crate::scenario::Scenario;

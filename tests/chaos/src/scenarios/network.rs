@@ -4,12 +4,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::testbed::bandwidth::BandwidthLimit;
-use crate::scenario::Scenario;
-use crate::verdict::{OrViolation as _, Violation};
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::testbed::bandwidth::BandwidthLimit;
+use crate::verdict::{OrViolation as _, Violation};
 use woad_tests::eventually;
 use woad_tests::tools::run_line;
 
@@ -106,7 +106,11 @@ async fn mute_follower(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.record_dropped_packets()?;
     for other in ctx.other_nodes(follower) {
         if ctx.read_metric(other, "woad_cluster_condition").await? < 1.0 {
-            let message = format!("node {} reports a healthy cluster although it receives nothing from node {}", other + 1, follower + 1);
+            let message = format!(
+                "node {} reports a healthy cluster although it receives nothing from node {}",
+                other + 1,
+                follower + 1
+            );
             ctx.violations.push(Violation::new("I14", message));
         }
     }
@@ -116,7 +120,8 @@ async fn mute_follower(ctx: &mut ScenarioRun) -> Result<()> {
     let new_terms = ctx.fixture.monitor.highest_term() - term;
     ctx.add_note(format!("the term grew by {new_terms}"));
     if after != leader || new_terms > 0 {
-        ctx.violations.push(Violation::new("I13", format!("a node that could not send raised the term by {new_terms}")));
+        ctx.violations
+            .push(Violation::new("I13", format!("a node that could not send raised the term by {new_terms}")));
     }
     Ok(())
 }
@@ -184,7 +189,10 @@ async fn slow_link(ctx: &mut ScenarioRun) -> Result<()> {
         Ok(last.saturating_sub(ctx.node(follower)?.status_number("applied").await?))
     };
     let caught_up = async || lag().await.ok().filter(|lag| *lag <= MAX_LAG_ENTRIES);
-    let elapsed = eventually("the follower has caught up", CATCH_UP_TIMEOUT, caught_up).await.or_violation("I14", "over a slow link")?.1;
+    let elapsed = eventually("the follower has caught up", CATCH_UP_TIMEOUT, caught_up)
+        .await
+        .or_violation("I14", "over a slow link")?
+        .1;
     drop(limit);
     let installed = ctx.read_metric(follower, "woad_snapshot_installs_total").await? - installs;
     ctx.add_note(format!("{installed} snapshots in {elapsed:.1?}"));

@@ -4,12 +4,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
+use crate::fixture::ClusterSetup;
 use crate::oracle::single_use::CredentialKind;
 use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
 use crate::verdict::{OrViolation as _, Violation};
-use crate::fixture::ClusterSetup;
 
 const PARTITION_DURATION: Duration = Duration::from_secs(3);
 /// The lease plus one heartbeat, plus a margin for a busy machine. After this, an isolated node must fail closed.
@@ -54,7 +54,11 @@ impl ScenarioRun {
         let Some(node) = node else { anyhow::bail!("node {} is not part of the workload", index + 1) };
         let token = {
             let records = self.recorder().lock();
-            let live = records.token_histories.iter().rev().find(|history| history.introspections.iter().any(|(_, _, active)| *active));
+            let live = records
+                .token_histories
+                .iter()
+                .rev()
+                .find(|history| history.introspections.iter().any(|(_, _, active)| *active));
             live.map(|history| history.token.clone()).unwrap_or_default()
         };
         // The node cannot know a code that was issued elsewhere during the partition. Rejecting it would be an answer
@@ -74,17 +78,20 @@ impl ScenarioRun {
         if let Ok(response) = &response {
             let is_unavailable = response.status == 503 && !response.header("retry-after").is_empty();
             if !is_unavailable {
-                let message = format!("node {} is cut off but responds with {} {}", index + 1, response.status, response.body);
+                let message =
+                    format!("node {} is cut off but responds with {} {}", index + 1, response.status, response.body);
                 self.violations.push(Violation::new("I15", message));
             }
         }
         if let Some(status) = redeemed.map(|response| response.status).filter(|status| *status < 500) {
-            let message = format!("node {} is cut off but responds with {status} to a code that it cannot know", index + 1);
+            let message =
+                format!("node {} is cut off but responds with {status} to a code that it cannot know", index + 1);
             self.violations.push(Violation::new("I15", message));
         }
         let keys = node.https.get("/jwk").await.or_violation("I15", "fetching keys from a cut-off node")?;
         if keys.status != 200 {
-            self.violations.push(Violation::new("I15", format!("node {} is cut off and does not serve its keys", index + 1)));
+            self.violations
+                .push(Violation::new("I15", format!("node {} is cut off and does not serve its keys", index + 1)));
         }
         Ok(())
     }
@@ -104,7 +111,8 @@ async fn isolate_leader(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.testbed.isolate(leader)?;
     ctx.run_for(DETECTION_DELAY).await;
     ctx.check_fails_closed(leader, partitioned_at).await?;
-    let new_leader = ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
+    let new_leader =
+        ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
     ensure!(new_leader != leader, "the leader was not cut off");
     ctx.run_for(PARTITION_DURATION.saturating_sub(partitioned_at.elapsed())).await;
     ctx.wait_for_writes().await.or_violation("I14", "without the old leader")?;
@@ -133,7 +141,8 @@ async fn leader_cannot_receive(ctx: &mut ScenarioRun) -> Result<()> {
         ctx.testbed.drop_from(leader, *from)?;
     }
     ctx.run_for(PARTITION_DURATION).await;
-    let new_leader = ctx.fixture.cluster.wait_for_leader(&others).await.or_violation("I14", "electing a leader that can receive")?;
+    let new_leader =
+        ctx.fixture.cluster.wait_for_leader(&others).await.or_violation("I14", "electing a leader that can receive")?;
     if new_leader == leader {
         ctx.violations.push(Violation::new("I14", "a leader that cannot receive stayed leader"));
     }
@@ -147,7 +156,8 @@ async fn leader_unreachable(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.testbed.block_inbound(leader)?;
     // The leader misses three calls of one second each before it hands over.
     ctx.run_for(PARTITION_DURATION + DETECTION_DELAY).await;
-    let new_leader = ctx.fixture.cluster.wait_for_leader(&others).await.or_violation("I14", "electing a reachable leader")?;
+    let new_leader =
+        ctx.fixture.cluster.wait_for_leader(&others).await.or_violation("I14", "electing a reachable leader")?;
     if new_leader == leader {
         ctx.violations.push(Violation::new("I14", "an unreachable leader stayed leader"));
     }

@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Scenario;
-use crate::verdict::OrViolation as _;
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::verdict::OrViolation as _;
 
 const MAX_ELECTION_TIMEOUT: Duration = Duration::from_millis(800);
 

@@ -7,12 +7,12 @@ use anyhow::{Context as _, Result};
 use serde_json::json;
 use woad_tests::{Realm, eventually};
 
-use crate::scenario_run::ScenarioRun;
 use crate::agreement;
 use crate::cli::Profile;
-use crate::scenario::Scenario;
-use crate::verdict::{OrViolation as _, Violation};
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::verdict::{OrViolation as _, Violation};
 
 pub(super) const SCENARIOS: &[Scenario] = &[
     Scenario {
@@ -57,7 +57,10 @@ async fn delayed_traffic(ctx: &mut ScenarioRun) -> Result<()> {
     let writes = ctx.recorder().lock().acknowledged.iter().filter(|at| **at > start).count();
     ctx.add_note(format!("{writes} writes in 6 s, {new_terms} new terms"));
     if new_terms > 0 || writes == 0 {
-        ctx.violations.push(Violation::new("I14", format!("80 ms of delay resulted in {new_terms} new terms and {writes} writes")));
+        ctx.violations.push(Violation::new(
+            "I14",
+            format!("80 ms of delay resulted in {new_terms} new terms and {writes} writes"),
+        ));
     }
     for proxy in &ctx.fixture.proxies {
         proxy.set_delay(Duration::ZERO);
@@ -91,7 +94,11 @@ async fn corrupted_snapshot(ctx: &mut ScenarioRun) -> Result<()> {
         // A frame boundary can split only one of the two copies.
         *name = json!(format!("{MARKER}, {MARKER}"));
     }
-    ctx.fixture.realm.create_client_from(&ctx.node(follower)?.admin, &unchanged).await.or_violation("F31", "creating a client")?;
+    ctx.fixture
+        .realm
+        .create_client_from(&ctx.node(follower)?.admin, &unchanged)
+        .await
+        .or_violation("F31", "creating a client")?;
     let before = ctx.read_metric(follower, "woad_snapshot_installs_total").await?;
     ctx.pause_until_log_purged(follower).await?;
     let proxy = ctx.fixture.proxies.get(follower).context("no proxy in front of the node")?;

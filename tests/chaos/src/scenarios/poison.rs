@@ -4,11 +4,11 @@ use anyhow::{Context as _, Result};
 use serde_json::Value;
 use woad_tests::peer::{self, CallOutcome, PeerIdentity};
 
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Scenario;
-use crate::verdict::{OrViolation as _, Violation};
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::verdict::{OrViolation as _, Violation};
 
 pub(super) const SCENARIOS: &[Scenario] = &[Scenario {
     fault_ids: &["F59"],
@@ -66,7 +66,8 @@ async fn propose_malformed_entries(ctx: &mut ScenarioRun) -> Result<()> {
     for index in ctx.fixture.running_nodes() {
         let node = ctx.node(index)?;
         let log = node.log();
-        let message = ["unknown guard", "unknown mutation", "panicked"].into_iter().find(|message| log.contains(message));
+        let message =
+            ["unknown guard", "unknown mutation", "panicked"].into_iter().find(|message| log.contains(message));
         if let Some(message) = message {
             ctx.violations.push(Violation::new("I18", format!("node {} logged {message:?}", index + 1)));
         }

@@ -5,14 +5,14 @@ use std::time::Duration;
 use anyhow::Result;
 use woad_tests::eventually;
 
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
+use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
 use crate::testbed::boot_id::BootIdOverride;
 use crate::testbed::disk::LoopDisk;
 use crate::testbed::tracer::SyscallTracer;
-use crate::scenario::Scenario;
 use crate::verdict::OrViolation as _;
-use crate::fixture::ClusterSetup;
 
 /// Slow flushes let the cut fall between the write of an entry and its flush, while writes are still acknowledged.
 const SLOW_FLUSH: &str = "delay_enter=100000";
@@ -48,7 +48,12 @@ impl ScenarioRun {
     async fn cut_power_during(&mut self, indices: &[usize], flush_delay: &str) -> Result<()> {
         let mut tracers = Vec::new();
         for index in indices {
-            tracers.push(SyscallTracer::attach(self.testbed.dir(), self.node(*index)?.process_id()?, FLUSH_SYSCALLS, flush_delay)?);
+            tracers.push(SyscallTracer::attach(
+                self.testbed.dir(),
+                self.node(*index)?.process_id()?,
+                FLUSH_SYSCALLS,
+                flush_delay,
+            )?);
         }
         let is_flushing = async || tracers.iter().any(SyscallTracer::has_seen_call).then_some(());
         eventually("a flush is delayed", FIRST_FLUSH_TIMEOUT, is_flushing).await?;

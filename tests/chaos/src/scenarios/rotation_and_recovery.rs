@@ -8,11 +8,11 @@ use serde_json::Value;
 use woad_tests::eventually;
 
 use super::corruption::copy_dir;
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Scenario;
-use crate::verdict::{OrViolation as _, Violation};
 use crate::fixture::ClusterSetup;
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::verdict::{OrViolation as _, Violation};
 use woad_tests::tools::run_line;
 
 /// Short, but long enough for the nodes to renew their certificates in time.
@@ -62,7 +62,9 @@ impl ScenarioRun {
 
     /// Waits until no rotation is in progress at the node.
     async fn wait_for_rotation(&self, index: usize) -> Result<()> {
-        eventually("the rotation has finished", ROTATION_TIMEOUT, async || self.poll_rotation_finished(index).await).await.map(drop)
+        eventually("the rotation has finished", ROTATION_TIMEOUT, async || self.poll_rotation_finished(index).await)
+            .await
+            .map(drop)
     }
 
     /// Starts a member of the previous incarnation with its old data. Checks that it does not become ready, and that
@@ -88,7 +90,8 @@ async fn rotate_key_and_ca(ctx: &mut ScenarioRun) -> Result<()> {
     for operation in ["rotate-key", "rotate-ca"] {
         let index = ctx.fixture.follower().await?;
         let start = Instant::now();
-        let response = ctx.node(index)?.admin.post_empty(&format!("/v1/cluster/{operation}")).await?.expect_status(202)?.json()?;
+        let response =
+            ctx.node(index)?.admin.post_empty(&format!("/v1/cluster/{operation}")).await?.expect_status(202)?.json()?;
         ctx.register_bundle_secrets(&response);
         ctx.record_activations(1);
         for index in ctx.fixture.running_nodes() {
@@ -139,7 +142,9 @@ async fn expire_all_certificates(ctx: &mut ScenarioRun) -> Result<()> {
     for index in &running {
         let node = ctx.node(*index)?;
         let poll = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 200).map(drop);
-        eventually("the node is ready again", RENEWAL_TIMEOUT, poll).await.or_violation("F47", "renewing certificates without a restart")?;
+        eventually("the node is ready again", RENEWAL_TIMEOUT, poll)
+            .await
+            .or_violation("F47", "renewing certificates without a restart")?;
     }
     ctx.add_note(format!("all nodes ready {:.2?} after they resumed", since.elapsed()));
     ctx.wait_for_writes().await.or_violation("I14", "with new certificates").map(drop)
@@ -170,7 +175,9 @@ async fn recover_from_quorum_loss(ctx: &mut ScenarioRun) -> Result<()> {
         &bundle.to_string_lossy(),
     ])?;
     ensure!(output.status.success(), "recover: {}: {}", output.status, String::from_utf8_lossy(&output.stderr));
-    ctx.register_bundle_secrets(&serde_json::json!({"recovery_bundle": serde_json::from_slice::<Value>(&fs::read(&bundle)?)?}));
+    ctx.register_bundle_secrets(
+        &serde_json::json!({"recovery_bundle": serde_json::from_slice::<Value>(&fs::read(&bundle)?)?}),
+    );
     ctx.fixture.monitor.reset();
     ctx.record_activations(1);
     ctx.restart_node(survivor).await?;

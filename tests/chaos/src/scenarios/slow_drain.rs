@@ -10,15 +10,15 @@ use futures::future::try_join_all;
 use tokio::task::JoinSet;
 use woad_tests::{HttpsEndpoint, PeerProxy, eventually};
 
-use crate::scenario_run::{ScenarioRun, recovery_timeout};
 use crate::cli::Profile;
-use crate::testbed::node_ip;
+use crate::fixture::ClusterSetup;
 use crate::oracle::WriteOutcome;
 use crate::oracle::revocation::TokenHistory;
 use crate::scenario::Scenario;
+use crate::scenario_run::{ScenarioRun, recovery_timeout};
+use crate::testbed::node_ip;
 use crate::traffic::timed;
 use crate::verdict::OrViolation as _;
-use crate::fixture::ClusterSetup;
 
 pub(super) const SCENARIOS: &[Scenario] = &[Scenario {
     fault_ids: &["F61"],
@@ -96,7 +96,8 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
     let (at_leader, at_follower) = (endpoint(ctx, leader)?, endpoint(ctx, follower)?);
     let client = ctx.fixture.client.clone();
     let issue = async || at_follower.obtain_token(&client).await.ok();
-    let token = eventually("a token is issued", recovery_timeout(), issue).await.or_violation("I14", "before the fault")?.0;
+    let token =
+        eventually("a token is issued", recovery_timeout(), issue).await.or_violation("I14", "before the fault")?.0;
     let fillers = try_join_all((0..WRITES).map(|_| at_follower.obtain_token(&client))).await?;
 
     // Only appends name the realm, so heartbeats still pass and the leader keeps accepting writes.
@@ -110,7 +111,8 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
         let (https, client) = (at_follower.clone(), client.clone());
         writes.spawn(async move { drop(https.revoke(&client, &filler).await) });
         // One at a time, so that each gets a response of its own.
-        let is_replicated = async || (ctx.node(follower).ok()?.status_number("last_log").await.ok()? > before).then_some(());
+        let is_replicated =
+            async || (ctx.node(follower).ok()?.status_number("last_log").await.ok()? > before).then_some(());
         if let Err(error) = eventually("a write is replicated", REPLICATION_LIMIT, is_replicated).await {
             ctx.add_note(error.to_string());
             return Ok(false);
@@ -128,7 +130,10 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
         let (span, response) = timed(at_follower.revoke(&client, &token)).await;
         (ctx.recorder().record_write(follower, span, &response) == WriteOutcome::Succeeded).then_some(span)
     };
-    let revoked = eventually("the token is revoked", recovery_timeout(), revoke).await.or_violation("I14", "without the old leader")?.0;
+    let revoked = eventually("the token is revoked", recovery_timeout(), revoke)
+        .await
+        .or_violation("I14", "without the old leader")?
+        .0;
     ctx.run_for(drain_start.saturating_sub(cut.elapsed())).await;
     let old_leader = ctx.node(leader)?;
     let last_entry = old_leader.status_number("last_log").await?;
@@ -147,10 +152,13 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
         // The last response renews the leader's lease, so waiting jobs may append after it. Only an earlier entry spoils the round.
         has_appended |= !has_drained && last_log > last_entry;
     }
-    let mut history = TokenHistory { token, revocations: vec![(revoked, WriteOutcome::Succeeded)], introspections: Vec::new() };
+    let mut history =
+        TokenHistory { token, revocations: vec![(revoked, WriteOutcome::Succeeded)], introspections: Vec::new() };
     for (span, response) in reads.join_all().await {
         ctx.recorder().record_read(&response);
-        history.introspections.extend(response.ok().and_then(|response| response.active()).map(|active| (leader, span, active)));
+        history
+            .introspections
+            .extend(response.ok().and_then(|response| response.active()).map(|active| (leader, span, active)));
     }
     ctx.recorder().lock().token_histories.push(history);
     let was_exercised = had_backlog && has_drained && !has_appended;

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
-use woad_tests::{LeaderOrder, eventually, rolling_upgrade};
+use woad_tests::{LeaderOrder, eventually, run_rolling_upgrade};
 
 use super::membership::RetryingClients;
-use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Scenario;
-use crate::verdict::OrViolation as _;
 use crate::fixture::{ClusterSetup, released_program};
+use crate::scenario::Scenario;
+use crate::scenario_run::ScenarioRun;
+use crate::verdict::OrViolation as _;
 
 /// Every node learns the other nodes' versions within a second, but a busy machine may be slower.
 const FINALISE_TIMEOUT: Duration = Duration::from_secs(20);

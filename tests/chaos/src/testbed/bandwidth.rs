@@ -20,7 +20,10 @@ impl BandwidthLimit {
 impl Drop for BandwidthLimit {
     fn drop(&mut self) {
         if let Err(error) = run_line(&format!("tc qdisc del dev port{} root", self.node_index)) {
-            crate::report::print_line(&format!("failed to remove the bandwidth limit of node {}: {error:#}", self.node_index + 1));
+            crate::report::print_line(&format!(
+                "failed to remove the bandwidth limit of node {}: {error:#}",
+                self.node_index + 1
+            ));
         }
     }
 }

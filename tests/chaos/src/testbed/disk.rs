@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 
-use woad_tests::tools::{run_line, run};
+use woad_tests::tools::{run, run_line};
 
 /// The disk's size: enough for everything that a scenario writes, above every watermark. The file is sparse.
 const DISK_BYTES: u64 = 16 * 1024 * 1024 * 1024;

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 
 use anyhow::{Context as _, Result};
 
-use super::{Testbed, MAX_NODES, node_ip, netns_path};
+use super::{MAX_NODES, Testbed, netns_path, node_ip};
 use woad_tests::tools::run;
 
 /// Matches all nodes, but not the lab.
@@ -36,7 +36,10 @@ impl Testbed {
     /// Prevents other nodes from calling `node_index`, which can still call them, by dropping packets to its listening
     /// ports.
     pub(crate) fn block_inbound(&self, node_index: usize) -> Result<()> {
-        Self::add_input_rule(node_index, &format!("ip saddr {NODE_SUBNET} tcp dport < {FIRST_EPHEMERAL_PORT} counter drop"))
+        Self::add_input_rule(
+            node_index,
+            &format!("ip saddr {NODE_SUBNET} tcp dport < {FIRST_EPHEMERAL_PORT} counter drop"),
+        )
     }
 
     /// Drops all packets between two nodes, in both directions.
@@ -58,7 +61,10 @@ impl Testbed {
 
     /// Drops the given percentage of the packets that other nodes send to `node_index`.
     pub(crate) fn add_packet_loss(&self, node_index: usize, percent: u8) -> Result<()> {
-        Self::add_input_rule(node_index, &format!("ip saddr {NODE_SUBNET} numgen random mod 100 < {percent} counter drop"))
+        Self::add_input_rule(
+            node_index,
+            &format!("ip saddr {NODE_SUBNET} numgen random mod 100 < {percent} counter drop"),
+        )
     }
 
     /// Removes all rules at `node_index`, and returns the number of packets that they dropped.
@@ -81,6 +87,14 @@ impl Testbed {
     fn dropped_packets_at(node_index: usize) -> Result<u64> {
         let rules = Self::run_nft(node_index, "list ruleset")?;
         let counts = rules.split("counter packets ").skip(1);
-        counts.map(|rest| rest.split(' ').next().context("invalid packet counter")?.parse::<u64>().context("invalid packet counter")).sum()
+        counts
+            .map(|rest| {
+                rest.split(' ')
+                    .next()
+                    .context("invalid packet counter")?
+                    .parse::<u64>()
+                    .context("invalid packet counter")
+            })
+            .sum()
     }
 }

@@ -78,7 +78,11 @@ impl Testbed {
     ///
     /// # Errors
     /// When a disk cannot be created.
-    pub(crate) fn create_sites(&self, nodes: usize, environment: &[(String, String)]) -> Result<(Vec<NodeSpec>, Vec<LoopDisk>)> {
+    pub(crate) fn create_sites(
+        &self,
+        nodes: usize,
+        environment: &[(String, String)],
+    ) -> Result<(Vec<NodeSpec>, Vec<LoopDisk>)> {
         let cluster = self.cluster_count.fetch_add(1, Ordering::Relaxed);
         let (mut sites, mut disks) = (Vec::new(), Vec::new());
         for node_index in 0..nodes {

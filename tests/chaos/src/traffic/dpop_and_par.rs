@@ -3,16 +3,20 @@
 
 use anyhow::{Context as _, Result};
 use http::Method;
-use woad_tests::{TestApplication, Browser};
+use woad_tests::{Browser, TestApplication};
 
-use super::{Worker, SCOPE, timed};
+use super::{SCOPE, Worker, timed};
 use crate::oracle::WriteOutcome;
-use crate::oracle::single_use::{RedemptionOutcome, CredentialKind};
+use crate::oracle::single_use::{CredentialKind, RedemptionOutcome};
 
 impl Worker {
     /// Requests two tokens with the same `DPoP` proof.
     pub(super) async fn present_dpop_proof_twice(&self, number: usize) {
-        let Ok(proof) = self.participants.service.sign_dpop_proof(&format!("{}-{number}", self.participants.run_number)) else { return };
+        let Ok(proof) =
+            self.participants.service.sign_dpop_proof(&format!("{}-{number}", self.participants.run_number))
+        else {
+            return;
+        };
         let (proof, client) = (&proof, &self.participants.client);
         let [one, two] = [number, number + 1].map(|node| async move {
             let Ok(target) = self.node(node) else { return };
@@ -32,8 +36,14 @@ impl Worker {
     }
 
     /// Pushes an authorization request, and approves it in two tabs of a signed-in browser.
-    pub(super) async fn approve_pushed_request_twice(&self, application: &TestApplication, browser: &mut Browser, node: usize) -> Result<()> {
-        let url = application.push_authorization_request(&self.node(node)?.https, SCOPE, &[("prompt", "consent")]).await?;
+    pub(super) async fn approve_pushed_request_twice(
+        &self,
+        application: &TestApplication,
+        browser: &mut Browser,
+        node: usize,
+    ) -> Result<()> {
+        let url =
+            application.push_authorization_request(&self.node(node)?.https, SCOPE, &[("prompt", "consent")]).await?;
         let form = browser.open(&url).await?.form("abort").context("no consent page")?.without("abort");
         let (form, url, browser) = (&form, &url, &*browser);
         let [one, two] = [node, node + 1].map(|node| async move {
@@ -41,7 +51,9 @@ impl Worker {
             let mut tab = browser.with_nodes(std::slice::from_ref(&target.https));
             let (span, response) = timed(tab.fetch(Method::POST, &form.action, Some(&form.fields))).await;
             let outcome = match &response {
-                Ok(response) if response.header("location").contains("?code=") => RedemptionOutcome::Granted(String::new()),
+                Ok(response) if response.header("location").contains("?code=") => {
+                    RedemptionOutcome::Granted(String::new())
+                }
                 Ok(response) if response.status == 400 => RedemptionOutcome::Rejected,
                 _ => RedemptionOutcome::Unknown,
             };

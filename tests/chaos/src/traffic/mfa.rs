@@ -8,7 +8,7 @@ use woad_test_authenticator::AuthenticatorApp;
 use woad_tests::{Browser, HtmlForm, TestUser};
 
 use super::{Worker, timed};
-use crate::oracle::single_use::{RedemptionOutcome, CredentialKind};
+use crate::oracle::single_use::{CredentialKind, RedemptionOutcome};
 
 /// Each round hashes a password.
 const PAUSE: Duration = Duration::from_millis(600);

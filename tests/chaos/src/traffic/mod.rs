@@ -1,15 +1,15 @@
 //! The workload: the everyday requests of an organisation's clients and users, sent to every node, and the outcome of
 //! each request.
 
-mod token_requests;
+mod dpop_and_par;
 mod mfa;
 mod provisioning;
 mod recorder;
 mod registers;
-mod dpop_and_par;
 mod revocation;
 mod single_use;
 mod suspension;
+mod token_requests;
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
@@ -19,7 +19,7 @@ use anyhow::{Context as _, Result};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use woad_test_authenticator::AuthenticatorApp;
-use woad_tests::{TestApplication, Browser, Client, HttpsEndpoint, TestUser, Realm, ScimClient, PrivateKeyJwtClient};
+use woad_tests::{Browser, Client, HttpsEndpoint, PrivateKeyJwtClient, Realm, ScimClient, TestApplication, TestUser};
 
 pub(crate) use mfa::enrol_authenticator_app;
 pub(crate) use provisioning::build_scim_user;
@@ -102,9 +102,14 @@ pub(crate) struct Traffic {
 impl Traffic {
     /// Starts all tasks of the workload against every node.
     pub(crate) fn start(participants: Participants) -> Self {
-        let (participants, recorder, stop) = (Arc::new(participants), Arc::new(Recorder::default()), CancellationToken::new());
-        let worker =
-            Worker { participants: Arc::clone(&participants), recorder: Arc::clone(&recorder), stop: stop.clone(), name_counter: Arc::default() };
+        let (participants, recorder, stop) =
+            (Arc::new(participants), Arc::new(Recorder::default()), CancellationToken::new());
+        let worker = Worker {
+            participants: Arc::clone(&participants),
+            recorder: Arc::clone(&recorder),
+            stop: stop.clone(),
+            name_counter: Arc::default(),
+        };
         let mut tasks = JoinSet::new();
         for node in &participants.nodes {
             tasks.spawn(worker.clone().request_tokens(node.index));
@@ -118,10 +123,20 @@ impl Traffic {
         }
         let mut users = participants.users.iter();
         if let Some((user, browser)) = users.next() {
-            tasks.spawn(worker.clone().rotate_refresh_tokens(participants.public_client.clone(), user.clone(), browser.clone(), true));
+            tasks.spawn(worker.clone().rotate_refresh_tokens(
+                participants.public_client.clone(),
+                user.clone(),
+                browser.clone(),
+                true,
+            ));
         }
         if let Some((user, browser)) = users.next() {
-            tasks.spawn(worker.clone().rotate_refresh_tokens(participants.confidential_client.clone(), user.clone(), browser.clone(), false));
+            tasks.spawn(worker.clone().rotate_refresh_tokens(
+                participants.confidential_client.clone(),
+                user.clone(),
+                browser.clone(),
+                false,
+            ));
         }
         if let Some((user, browser)) = users.next() {
             tasks.spawn(worker.clone().redeem_codes(user.clone(), browser.clone()));

@@ -8,7 +8,7 @@ use http::Method;
 use serde_json::{Value, json};
 use woad_tests::HttpResponse;
 
-use super::{Worker, NodeEndpoints, timed};
+use super::{NodeEndpoints, Worker, timed};
 use crate::oracle::WriteOutcome;
 use crate::verdict::Violation;
 

@@ -7,11 +7,11 @@ use std::time::Instant;
 use woad_tests::HttpResponse;
 
 use crate::oracle::linearizable::RegisterHistory;
+use crate::oracle::revocation::TokenHistory;
 use crate::oracle::single_use::CredentialHistory;
 use crate::oracle::suspension::Suspension;
-use crate::oracle::revocation::TokenHistory;
 use crate::oracle::uniqueness::CreationAttempts;
-use crate::oracle::{WriteOutcome, TimeInterval};
+use crate::oracle::{TimeInterval, WriteOutcome};
 use crate::verdict::Violation;
 
 /// A request of which only the status matters.
@@ -64,7 +64,12 @@ impl Recorder {
     }
 
     /// Records the outcome of a write at a node, and returns it.
-    pub(crate) fn record_write(&self, node: usize, span: TimeInterval, response: &anyhow::Result<HttpResponse>) -> WriteOutcome {
+    pub(crate) fn record_write(
+        &self,
+        node: usize,
+        span: TimeInterval,
+        response: &anyhow::Result<HttpResponse>,
+    ) -> WriteOutcome {
         let outcome = WriteOutcome::from_response(response);
         let mut records = self.lock();
         records.operations += 1;

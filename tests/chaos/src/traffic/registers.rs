@@ -8,10 +8,10 @@ use anyhow::{Context as _, Result};
 use http::Method;
 use serde_json::{Value, json};
 
-use super::provisioning::{parse_resource_id, build_scim_user};
-use super::{Worker, NodeEndpoints, timed};
-use crate::oracle::linearizable::{RegisterOp, MAX_OPERATIONS};
-use crate::oracle::{WriteOutcome, TimeInterval};
+use super::provisioning::{build_scim_user, parse_resource_id};
+use super::{NodeEndpoints, Worker, timed};
+use crate::oracle::linearizable::{MAX_OPERATIONS, RegisterOp};
+use crate::oracle::{TimeInterval, WriteOutcome};
 
 const PAUSE: Duration = Duration::from_millis(25);
 /// The number of registers in use at a time. The client of every node uses all of them.
@@ -46,14 +46,24 @@ impl Worker {
     async fn find_or_create_register(&self, target: &NodeEndpoints, slot: usize) -> Option<String> {
         {
             let records = self.recorder.lock();
-            let open: Vec<&String> =
-                records.registers.iter().filter(|(_, accesses)| accesses.len() < MAX_OPERATIONS).map(|(id, _)| id).collect();
+            let open: Vec<&String> = records
+                .registers
+                .iter()
+                .filter(|(_, accesses)| accesses.len() < MAX_OPERATIONS)
+                .map(|(id, _)| id)
+                .collect();
             if let Some(id) = open.get(slot) {
                 return Some((*id).clone());
             }
         }
-        let name = format!("r{}-{}-{}", self.participants.run_number, target.index, self.name_counter.fetch_add(1, Ordering::Relaxed));
-        let (span, response) = timed(target.scim.send(Method::POST, "/Users", Some(&build_scim_user(&name, "v0")))).await;
+        let name = format!(
+            "r{}-{}-{}",
+            self.participants.run_number,
+            target.index,
+            self.name_counter.fetch_add(1, Ordering::Relaxed)
+        );
+        let (span, response) =
+            timed(target.scim.send(Method::POST, "/Users", Some(&build_scim_user(&name, "v0")))).await;
         let outcome = self.recorder.record_write(target.index, span, &response);
         let id = parse_resource_id(&response);
         let mut records = self.recorder.lock();
@@ -74,12 +84,17 @@ impl Worker {
     async fn read_register(&self, target: &NodeEndpoints, id: &str) -> Option<(TimeInterval, RegisterOp)> {
         let (span, response) = timed(target.scim.send(Method::GET, &format!("/Users/{id}"), None)).await;
         self.recorder.record_read(&response);
-        Some((span, RegisterOp::Read(parse_register_value(&response.ok()?.expect_status(200).ok()?.json().ok()?).ok()?)))
+        Some((
+            span,
+            RegisterOp::Read(parse_register_value(&response.ok()?.expect_status(200).ok()?.json().ok()?).ok()?),
+        ))
     }
 }
 
 /// Parses the value of a register from its SCIM resource.
 fn parse_register_value(resource: &Value) -> Result<u32> {
     let text = resource.get("displayName").and_then(Value::as_str).context("no displayName")?;
-    text.strip_prefix('v').and_then(|digits| digits.parse().ok()).with_context(|| format!("not a register value: {text}"))
+    text.strip_prefix('v')
+        .and_then(|digits| digits.parse().ok())
+        .with_context(|| format!("not a register value: {text}"))
 }

@@ -44,9 +44,10 @@ impl Worker {
         let target = self.node(node)?;
         let (span, response) = timed(target.https.introspect(&self.participants.client, token)).await;
         self.recorder.record_read(&response);
-        if let (Some(active), Some(history)) =
-            (response.ok().and_then(|response| response.active()), self.recorder.lock().token_histories.get_mut(history))
-        {
+        if let (Some(active), Some(history)) = (
+            response.ok().and_then(|response| response.active()),
+            self.recorder.lock().token_histories.get_mut(history),
+        ) {
             history.introspections.push((target.index, span, active));
         }
         Ok(())

@@ -4,11 +4,11 @@
 use std::time::Duration;
 
 use anyhow::Result;
-use woad_tests::{HttpResponse, TestApplication, Browser, TestUser, TokenSet};
+use woad_tests::{Browser, HttpResponse, TestApplication, TestUser, TokenSet};
 
-use super::{Worker, SCOPE, timed};
-use crate::oracle::single_use::{RedemptionOutcome, CredentialKind, CredentialHistory};
-use crate::oracle::{WriteOutcome, TimeInterval};
+use super::{SCOPE, Worker, timed};
+use crate::oracle::single_use::{CredentialHistory, CredentialKind, RedemptionOutcome};
+use crate::oracle::{TimeInterval, WriteOutcome};
 
 const PAUSE: Duration = Duration::from_millis(60);
 /// The interval between two codes.
@@ -30,14 +30,26 @@ fn classify_response(response: &Result<HttpResponse>) -> RedemptionOutcome {
 }
 
 impl Worker {
-    pub(super) fn record_presentation(&self, kind: CredentialKind, credential: &str, span: TimeInterval, outcome: &RedemptionOutcome) {
+    pub(super) fn record_presentation(
+        &self,
+        kind: CredentialKind,
+        credential: &str,
+        span: TimeInterval,
+        outcome: &RedemptionOutcome,
+    ) {
         let mut records = self.recorder.lock();
         let entry = CredentialHistory { kind, attempts: Vec::new() };
         records.presentations.entry(credential.to_owned()).or_insert(entry).attempts.push((span, outcome.clone()));
     }
 
     /// Keeps rotating the refresh tokens of a family, and starts a new family when a refresh fails.
-    pub(super) async fn rotate_refresh_tokens(self, application: TestApplication, user: TestUser, mut browser: Browser, is_strict: bool) {
+    pub(super) async fn rotate_refresh_tokens(
+        self,
+        application: TestApplication,
+        user: TestUser,
+        mut browser: Browser,
+        is_strict: bool,
+    ) {
         let kind = if is_strict { CredentialKind::Strict } else { CredentialKind::Graceful };
         let mut token: Option<String> = None;
         for number in usize::from(!is_strict).. {
@@ -61,7 +73,13 @@ impl Worker {
         }
     }
 
-    async fn start_token_family(&self, app: &TestApplication, user: &TestUser, browser: &mut Browser, node: usize) -> Result<String> {
+    async fn start_token_family(
+        &self,
+        app: &TestApplication,
+        user: &TestUser,
+        browser: &mut Browser,
+        node: usize,
+    ) -> Result<String> {
         let code = app.obtain_code(browser, user, SCOPE).await?;
         let target = self.node(node)?;
         let (span, response) = timed(app.redeem_code(&target.https, &code)).await;
@@ -70,7 +88,13 @@ impl Worker {
         Ok(TokenSet::from_response(response?)?.refresh)
     }
 
-    async fn refresh(&self, application: &TestApplication, kind: CredentialKind, token: &str, node: usize) -> RedemptionOutcome {
+    async fn refresh(
+        &self,
+        application: &TestApplication,
+        kind: CredentialKind,
+        token: &str,
+        node: usize,
+    ) -> RedemptionOutcome {
         let Ok(target) = self.node(node) else { return RedemptionOutcome::Unknown };
         let (span, response) = timed(application.refresh(&target.https, token)).await;
         self.recorder.record_write(target.index, span, &response);
@@ -82,7 +106,9 @@ impl Worker {
     /// Presents a client assertion at two nodes at once.
     async fn present_assertion_twice(&self, number: usize) {
         let service = &self.participants.service;
-        let Ok(assertion) = service.sign_assertion(&format!("{}-{number}", self.participants.run_number)) else { return };
+        let Ok(assertion) = service.sign_assertion(&format!("{}-{number}", self.participants.run_number)) else {
+            return;
+        };
         let assertion = &assertion;
         let requests = [number, number + 1].map(|node| async move {
             let Ok(target) = self.node(node) else { return };
@@ -99,7 +125,13 @@ impl Worker {
     }
 
     /// Authorizes a device, which then polls two nodes at once.
-    async fn poll_device_code_twice(&self, app: &TestApplication, user: &TestUser, browser: &mut Browser, node: usize) -> Result<()> {
+    async fn poll_device_code_twice(
+        &self,
+        app: &TestApplication,
+        user: &TestUser,
+        browser: &mut Browser,
+        node: usize,
+    ) -> Result<()> {
         let codes = app.request_device_codes(&self.node(node)?.https, SCOPE).await?;
         app.approve_device(browser, user, &codes).await?;
         let codes = &codes;

@@ -5,9 +5,9 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use http::Method;
 use serde_json::json;
-use woad_tests::{HttpResponse, Browser, TestUser, TokenSet};
+use woad_tests::{Browser, HttpResponse, TestUser, TokenSet};
 
-use super::{Worker, SCOPE, timed};
+use super::{SCOPE, Worker, timed};
 use crate::oracle::suspension::Suspension;
 
 /// The interval between two suspensions.
@@ -77,7 +77,9 @@ impl Worker {
         let mut records = self.recorder.lock();
         records.operations += attempts.len();
         if let Some(suspension) = records.suspensions.get_mut(position) {
-            suspension.attempts.extend(attempts.map(|(credential, span, was_accepted)| (target.index, credential, span, was_accepted)));
+            suspension.attempts.extend(
+                attempts.map(|(credential, span, was_accepted)| (target.index, credential, span, was_accepted)),
+            );
         }
     }
 }

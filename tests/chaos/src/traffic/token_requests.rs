@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Worker, RequestRecord, timed};
+use super::{RequestRecord, Worker, timed};
 
 /// The interval between two token requests to a node.
 const TOKEN_INTERVAL: Duration = Duration::from_millis(80);

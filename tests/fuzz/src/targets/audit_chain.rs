@@ -108,11 +108,11 @@ fn verify_with_woadctl(events: &[(u64, Vec<u8>)], end: ChainHead) -> Option<bool
             // A body that is not UTF-8 cannot be displayed, so such a chain is not compared here.
             body: if event.body.is_empty() { None } else { Some(String::from_utf8(event.body).ok()?) },
         };
-        if verifier.take(&record).is_err() {
+        if verifier.verify_record(&record).is_err() {
             return Some(false);
         }
     }
-    Some(verifier.end(&audit_chain::ChainEnd { count: end.count, head: HEXLOWER.encode(&end.digest) }).is_ok())
+    Some(verifier.verify_end(&audit_chain::ChainEnd { count: end.count, head: HEXLOWER.encode(&end.digest) }).is_ok())
 }
 
 fn check_anchors_parser(data: &[u8]) {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use rand::RngExt;
 
 use super::{FaultInjector, ScheduledAction};
-use crate::connections::{TrafficShaping, SocketId};
+use crate::connections::{SocketId, TrafficShaping};
 use crate::simulated_cluster::SimulatedCluster;
 
 /// Returns the sockets on which the host `to` receives from the host `from`.
@@ -33,9 +33,15 @@ impl FaultInjector {
         }
         let socket = sockets[simulation.rng.random_range(0..sockets.len())];
         let shaping = if simulation.rng.random_bool(0.5) {
-            TrafficShaping { delay: Duration::from_millis(simulation.rng.random_range(100..2_500)), ..TrafficShaping::default() }
+            TrafficShaping {
+                delay: Duration::from_millis(simulation.rng.random_range(100..2_500)),
+                ..TrafficShaping::default()
+            }
         } else {
-            TrafficShaping { gap: Duration::from_millis(simulation.rng.random_range(20..400)), ..TrafficShaping::default() }
+            TrafficShaping {
+                gap: Duration::from_millis(simulation.rng.random_range(20..400)),
+                ..TrafficShaping::default()
+            }
         };
         let until = tick + simulation.rng.random_range(500..5_000);
         let line = format!("n{} to n{}, socket {socket}, {shaping:?} until {until}", from + 1, to + 1);

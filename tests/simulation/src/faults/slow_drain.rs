@@ -9,7 +9,7 @@ use rand::RngExt;
 
 use super::stranded::last_log_index;
 use super::{FaultInjector, ScheduledAction, ordered_pair};
-use crate::connections::{TrafficShaping, SocketId};
+use crate::connections::{SocketId, TrafficShaping};
 use crate::simulated_cluster::SimulatedCluster;
 
 /// Ticks that the backlog should take to drain: time for an election, and for writes under the new leader.
@@ -37,13 +37,17 @@ impl FaultInjector {
     pub(super) fn begin_slow_drain(&mut self, simulation: &mut SimulatedCluster, tick: u64, members: &[usize]) {
         let Some(leader) = members.iter().copied().find(|at| simulation.is_leader(*at)) else { return };
         let links: Vec<(usize, usize)> = members.iter().filter(|at| **at != leader).map(|at| (leader, *at)).collect();
-        if self.slow_drain.is_some() || links.iter().any(|(a, b)| self.links_with_faults.contains(&ordered_pair(*a, *b))) {
+        if self.slow_drain.is_some()
+            || links.iter().any(|(a, b)| self.links_with_faults.contains(&ordered_pair(*a, *b)))
+        {
             return;
         }
         self.links_with_faults.extend(links.iter().map(|(a, b)| ordered_pair(*a, *b)));
         let gap = simulation.rng.random_range(80..200);
         let sockets = simulation.connections.find(|ends| ends.host == leader && ends.is_client);
-        simulation.connections.shape(&sockets, TrafficShaping { gap: Duration::from_millis(gap), ..TrafficShaping::default() });
+        simulation
+            .connections
+            .shape(&sockets, TrafficShaping { gap: Duration::from_millis(gap), ..TrafficShaping::default() });
         let mut state = simulation.shared.borrow_mut();
         state.trace_line(&format!("responses to n{} arrive every {gap} ms", leader + 1));
         state.clients.read_only.insert(leader as u64 + 1);
@@ -65,7 +69,10 @@ impl FaultInjector {
         let until = tick + backlog * drain.gap + simulation.rng.random_range(100..600);
         // Only a backlog that outlasts an election counts as this fault.
         let kind = if is_ready { "slow-drain" } else { "leader-cut" };
-        simulation.shared.borrow_mut().record_fault(kind, &format!("n{} with {backlog} responses until {until}", drain.leader + 1));
+        simulation
+            .shared
+            .borrow_mut()
+            .record_fault(kind, &format!("n{} with {backlog} responses until {until}", drain.leader + 1));
         for (a, b) in &drain.links {
             simulation.sim.partition(format!("n{}", a + 1).as_str(), format!("n{}", b + 1).as_str());
         }
@@ -75,8 +82,10 @@ impl FaultInjector {
     /// Ends the first phase, and schedules the end of the whole fault for the tick `until`.
     pub(super) fn schedule_slow_drain_end(&mut self, until: u64) {
         if let Some(SlowDrain { leader, sockets, links, .. }) = self.slow_drain.take() {
-            self.scheduled
-                .extend([ScheduledAction::Repair(links), ScheduledAction::Shaping(sockets), ScheduledAction::ReadOnly(leader)].map(|it| (until, it)));
+            self.scheduled.extend(
+                [ScheduledAction::Repair(links), ScheduledAction::Shaping(sockets), ScheduledAction::ReadOnly(leader)]
+                    .map(|it| (until, it)),
+            );
         }
     }
 }

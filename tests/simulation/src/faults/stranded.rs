@@ -49,7 +49,13 @@ impl FaultInjector {
         }
         let leader_cut_ticks = simulation.rng.random_range(900..2_800);
         let follower_cut_ticks = leader_cut_ticks + simulation.rng.random_range(200..2_500);
-        let stranded = StrandedLeader { leader, follower, leader_cut_ticks, follower_cut_ticks, initial_last_index: last_log_index(simulation, leader) };
+        let stranded = StrandedLeader {
+            leader,
+            follower,
+            leader_cut_ticks,
+            follower_cut_ticks,
+            initial_last_index: last_log_index(simulation, leader),
+        };
         simulation.shared.borrow_mut().record_fault("stranded", &format!("{stranded:?}"));
         for (a, b) in pairs() {
             self.claim_link(a, b);
@@ -74,7 +80,10 @@ impl FaultInjector {
 
     /// Returns the links of a host that have a fault.
     pub(super) fn faulty_links(&self, host: usize) -> Vec<(usize, usize)> {
-        (0..HOSTS).map(|other| (host, other)).filter(|(a, b)| self.links_with_faults.contains(&ordered_pair(*a, *b))).collect()
+        (0..HOSTS)
+            .map(|other| (host, other))
+            .filter(|(a, b)| self.links_with_faults.contains(&ordered_pair(*a, *b)))
+            .collect()
     }
 
     /// Starts the second phase: the other nodes are cut off from both hosts, and elect a new leader. The follower loses

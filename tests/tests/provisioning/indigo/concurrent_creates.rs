@@ -16,7 +16,8 @@ const CONCURRENCY: usize = 200;
 async fn race(nodes: &[HttpsEndpoint], token: &str, path: &str, bodies: Vec<Value>) -> Result<BTreeMap<u16, usize>> {
     let mut tasks = JoinSet::new();
     for (endpoint, body) in nodes.iter().cycle().zip(bodies) {
-        let request = endpoint.request(Method::POST, path).bearer_auth(token).header("content-type", "application/scim+json");
+        let request =
+            endpoint.request(Method::POST, path).bearer_auth(token).header("content-type", "application/scim+json");
         let (endpoint, request) = (endpoint.clone(), request.body(body.to_string()));
         tasks.spawn(async move { endpoint.send(request).await });
     }

@@ -2,9 +2,9 @@
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::{TestApplication, Browser, Client, ClientType, PASSWORD, TestUser};
+use woad_tests::{Browser, Client, ClientType, PASSWORD, TestApplication, TestUser};
 
-use super::{GROUP_SCHEMA, USER_SCHEMA, ApiClient, RequestBody, Fixture, patch_body, dashboard_user};
+use super::{ApiClient, Fixture, GROUP_SCHEMA, RequestBody, USER_SCHEMA, dashboard_user, patch_body};
 
 /// The scopes that the dashboard requests for every user. Only administrators are granted all of them.
 pub(super) const DASHBOARD_SCOPES: &str =
@@ -29,7 +29,11 @@ async fn register_dashboard(fixture: &Fixture) -> Result<TestApplication> {
 
 /// Signs a user in to the dashboard, which requests the same scopes for every user. Returns an API client with their
 /// token, and their browser.
-pub(super) async fn sign_in_to_dashboard(fixture: &Fixture, dashboard: &TestApplication, user: &TestUser) -> Result<(ApiClient, Browser)> {
+pub(super) async fn sign_in_to_dashboard(
+    fixture: &Fixture,
+    dashboard: &TestApplication,
+    user: &TestUser,
+) -> Result<(ApiClient, Browser)> {
     let mut browser = Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer);
     let endpoint = fixture.follower()?;
     let tokens = dashboard.sign_in(&mut browser, endpoint, user, DASHBOARD_SCOPES).await?;
@@ -81,7 +85,9 @@ async fn manage_users(dashboard: &ApiClient) -> Result<()> {
     dashboard.call((attributes.0, 200), "PUT", &attributes.1, set).await?;
     let all = dashboard.get(attributes.0, &attributes.1).await?;
     ensure!(all == json!([{ "name": "nickname", "value": "mt" }]), "{all}");
-    dashboard.call((attributes.0, 204), "DELETE", &format!("{}?name=nickname", attributes.1), RequestBody::Empty).await?;
+    dashboard
+        .call((attributes.0, 204), "DELETE", &format!("{}?name=nickname", attributes.1), RequestBody::Empty)
+        .await?;
 
     let labels = ("api/account/labels/AccountLabelsController", format!("{account}/labels"));
     let set = RequestBody::Json(json!({ "prefix": "hr.cern", "name": "status", "value": null }));
@@ -93,7 +99,9 @@ async fn manage_users(dashboard: &ApiClient) -> Result<()> {
     ensure!(remaining == json!([]), "{remaining}");
 
     let end = ("api/account/lifecycle/AccountLifecycleController", format!("{account}/endTime"));
-    dashboard.call((end.0, 200), "PUT", &end.1, RequestBody::Json(json!({ "endTime": "2099-01-31T12:00:00.000Z" }))).await?;
+    dashboard
+        .call((end.0, 200), "PUT", &end.1, RequestBody::Json(json!({ "endTime": "2099-01-31T12:00:00.000Z" })))
+        .await?;
     dashboard.call((end.0, 200), "PUT", &end.1, RequestBody::Json(json!({}))).await?;
     let role = format!("{account}/authorities?authority=ROLE_ADMIN");
     for method in ["POST", "DELETE"] {
@@ -101,7 +109,10 @@ async fn manage_users(dashboard: &ApiClient) -> Result<()> {
         dashboard.call((class, 200), method, &role, RequestBody::Empty).await?;
     }
     let fetched = dashboard.get(USERS, &user).await?;
-    ensure!(fetched[USER_SCHEMA]["endTime"].is_null() && fetched[USER_SCHEMA]["authorities"] == json!(["ROLE_USER"]), "{fetched}");
+    ensure!(
+        fetched[USER_SCHEMA]["endTime"].is_null() && fetched[USER_SCHEMA]["authorities"] == json!(["ROLE_USER"]),
+        "{fetched}"
+    );
     dashboard.call((USERS, 204), "DELETE", &user, RequestBody::Empty).await.map(drop)
 }
 
@@ -110,7 +121,8 @@ async fn manage_groups(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
     let parent = dashboard.call((GROUPS, 201), "POST", "/scim/Groups", new).await?;
     let parent_ref = json!({ "$ref": parent["meta"]["location"], "display": "cms", "value": parent["id"] });
     // The dashboard does not list the extension schema that it uses.
-    let new = json!({ "displayName": "production", "schemas": [CORE_GROUP], GROUP_SCHEMA: { "parentGroup": parent_ref } });
+    let new =
+        json!({ "displayName": "production", "schemas": [CORE_GROUP], GROUP_SCHEMA: { "parentGroup": parent_ref } });
     let child = dashboard.call((GROUPS, 201), "POST", "/scim/Groups", RequestBody::Scim(new)).await?;
     ensure!(child["displayName"] == "cms/production", "{child}");
     let (id, sub) = (as_text(&parent["id"])?, as_text(&child["id"])?);
@@ -132,13 +144,20 @@ async fn manage_groups(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
         ensure!(is_correct && item["display"].is_string(), "{kind}: {page}");
     }
     dashboard
-        .call((GROUPS, 204), "PATCH", &group, patch_body(&json!({ "op": "remove", "path": "members", "value": member })))
+        .call(
+            (GROUPS, 204),
+            "PATCH",
+            &group,
+            patch_body(&json!({ "op": "remove", "path": "members", "value": member })),
+        )
         .await?;
 
     let describe = RequestBody::Json(json!({ "id": id, "description": "All of CMS" }));
     dashboard.call(("api/group/GroupController", 200), "PUT", &rest, describe).await?;
     let labels = ("api/group/GroupLabelsController", format!("{rest}/labels"));
-    dashboard.call((labels.0, 200), "PUT", &labels.1, RequestBody::Json(json!({ "name": "wlcg.optional-group" }))).await?;
+    dashboard
+        .call((labels.0, 200), "PUT", &labels.1, RequestBody::Json(json!({ "name": "wlcg.optional-group" })))
+        .await?;
     let fetched = dashboard.get(GROUPS, &group).await?;
     let actual = (&fetched[GROUP_SCHEMA]["description"], &fetched[GROUP_SCHEMA]["labels"][0]["name"]);
     ensure!(actual == (&json!("All of CMS"), &json!("wlcg.optional-group")), "{fetched}");
@@ -229,7 +248,8 @@ async fn new_dashboard_works_on_a_follower() -> Result<()> {
     manage_clients(&dashboard, &ada).await?;
 
     let new = "another winter 48 harbour";
-    let form = RequestBody::Multipart(&[("currentPassword", PASSWORD), ("updatedPassword", "another winter 48 harbour")]);
+    let form =
+        RequestBody::Multipart(&[("currentPassword", PASSWORD), ("updatedPassword", "another winter 48 harbour")]);
     fixture.cluster.register_secret(new);
     dashboard
         .call(("api/account/password_reset/PasswordUpdateController", 200), "POST", "/iam/password-update", form)

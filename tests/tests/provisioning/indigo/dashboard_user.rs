@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use woad_tests::{TestApplication, TestUser};
 
 use super::dashboard::{DASHBOARD_SCOPES, ME, USERS, sign_in_to_dashboard};
-use super::{USER_SCHEMA, ApiClient, RequestBody, Fixture, patch_body};
+use super::{ApiClient, Fixture, RequestBody, USER_SCHEMA, patch_body};
 
 const SSH_KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl mira@laptop";
 const REGISTRATION: &str = "api/client/registration/ClientRegistrationApiController";

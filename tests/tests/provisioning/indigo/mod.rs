@@ -3,14 +3,14 @@
 
 mod concurrent_creates;
 mod dashboard;
-mod voms_importer;
 mod dashboard_user;
+mod voms_importer;
 
 use anyhow::{Context as _, Result, ensure};
 use http::Method;
 use http::header::CONTENT_TYPE;
 use serde_json::{Value, json};
-use woad_tests::{HttpResponse, Cluster, HttpsEndpoint, Realm};
+use woad_tests::{Cluster, HttpResponse, HttpsEndpoint, Realm};
 
 const SCOPES: &str = "scim:read scim:write iam:admin.read iam:admin.write";
 const USER_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
@@ -70,7 +70,9 @@ impl ApiClient {
         let request = self.endpoint.request(Method::from_bytes(method.as_bytes())?, path).bearer_auth(&self.token);
         let request = match body {
             RequestBody::Empty => request,
-            RequestBody::Json(body) => request.header(CONTENT_TYPE, "application/json;charset=utf-8").body(body.to_string()),
+            RequestBody::Json(body) => {
+                request.header(CONTENT_TYPE, "application/json;charset=utf-8").body(body.to_string())
+            }
             RequestBody::Scim(body) => request.header(CONTENT_TYPE, "application/scim+json").body(body.to_string()),
             RequestBody::Form(body) => request.header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(body),
             RequestBody::Multipart(fields) => {

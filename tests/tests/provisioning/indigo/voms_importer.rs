@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::quick_or_full;
 
-use super::{GROUP_SCHEMA, USER_SCHEMA, ApiClient, RequestBody, Fixture, patch_body};
+use super::{ApiClient, Fixture, GROUP_SCHEMA, RequestBody, USER_SCHEMA, patch_body};
 
 const CORE_GROUP: &str = "urn:ietf:params:scim:schemas:core:2.0:Group";
 const CORE_USER: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
@@ -70,7 +70,9 @@ async fn import_user(importer: &ApiClient, number: usize, groups: &[String], is_
         json!({ "prefix": "hr.cern", "name": "skip-email-synch" }),
         json!({ "prefix": "hr.cern", "name": "cern_person_id", "value": 1_000_000 + number }),
     ] {
-        importer.call(("api/account/labels/AccountLabelsController", 200), "PUT", &labels, RequestBody::Json(label)).await?;
+        importer
+            .call(("api/account/labels/AccountLabelsController", 200), "PUT", &labels, RequestBody::Json(label))
+            .await?;
     }
     let user = format!("/scim/Users/{id}");
     let users = "api/scim/controller/ScimUserController";
@@ -85,7 +87,8 @@ async fn import_user(importer: &ApiClient, number: usize, groups: &[String], is_
     let signatures = "api/aup/AupSignatureController";
     importer.call((signatures, 201), "PATCH", &format!("/iam/aup/signature/{id}"), signature).await?;
     for group in groups {
-        let add = patch_body(&json!({ "op": "add", "path": "members", "value": json!([{ "display": name, "value": id }]) }));
+        let add =
+            patch_body(&json!({ "op": "add", "path": "members", "value": json!([{ "display": name, "value": id }]) }));
         let path = format!("/scim/Groups/{group}");
         importer.call(("api/scim/controller/ScimGroupController", 204), "PATCH", &path, add).await?;
     }
@@ -140,7 +143,8 @@ async fn voms_importer_can_run_twice() -> Result<()> {
             let id = find_or_create_group(&importer, name).await?;
             if name.ends_with("production") {
                 for label in ["voms.role", "wlcg.optional-group"] {
-                    let (path, label) = (format!("/iam/group/{id}/labels"), RequestBody::Json(json!({ "name": label })));
+                    let (path, label) =
+                        (format!("/iam/group/{id}/labels"), RequestBody::Json(json!({ "name": label })));
                     importer.call(("api/group/GroupLabelsController", 200), "PUT", &path, label).await?;
                 }
             }
@@ -166,6 +170,10 @@ async fn voms_importer_can_run_twice() -> Result<()> {
     ensure!(first_user["groups"].as_array().map(Vec::len) == Some(GROUPS.len()), "{first_user}");
     ensure!(first_user[USER_SCHEMA]["endTime"] == "2099-01-31T12:00:00.000Z", "{first_user}");
     ensure!(first_user[USER_SCHEMA]["aupSignatureTime"] == "2024-01-31T12:00:00.000Z", "{first_user}");
-    ensure!(first_user[USER_SCHEMA]["certificates"][0]["subjectDn"].is_string() && first_user[USER_SCHEMA]["oidcIds"][0].is_object(), "{first_user}");
+    ensure!(
+        first_user[USER_SCHEMA]["certificates"][0]["subjectDn"].is_string()
+            && first_user[USER_SCHEMA]["oidcIds"][0].is_object(),
+        "{first_user}"
+    );
     fixture.cluster.finish().await
 }

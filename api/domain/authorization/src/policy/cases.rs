@@ -6,8 +6,8 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 
 use super::engine::PolicyEngine;
-use super::named_users::NamedUsers;
 use super::evaluation::{EvaluationRequest, PolicyResource};
+use super::named_users::NamedUsers;
 use super::subject::PolicySubject;
 use crate::error::AuthorizationError;
 
@@ -32,7 +32,10 @@ struct PolicyTestCase {
 }
 
 /// Runs all test cases and returns their requests.
-pub(super) fn run(files: &BTreeMap<String, String>, engine: &PolicyEngine) -> Result<Vec<EvaluationRequest>, AuthorizationError> {
+pub(super) fn run(
+    files: &BTreeMap<String, String>,
+    engine: &PolicyEngine,
+) -> Result<Vec<EvaluationRequest>, AuthorizationError> {
     let mut requests = Vec::new();
     for (file, text) in files.iter().filter(|(name, _)| name.ends_with(CASES_EXTENSION)) {
         let invalid = |reason: String| AuthorizationError::InvalidPolicyFile(file.clone(), reason);
@@ -45,10 +48,15 @@ pub(super) fn run(files: &BTreeMap<String, String>, engine: &PolicyEngine) -> Re
                 invalid(format!("the case {name:?} does not fit the schema: {:?} {}", denial.reason, denial.detail))
             })?;
             match (prepared.decide(&subject), decision) {
-                (Ok(()), false) => return Err(invalid(format!("the case {name:?} expects a denial, but is permitted"))),
+                (Ok(()), false) => {
+                    return Err(invalid(format!("the case {name:?} expects a denial, but is permitted")));
+                }
                 (Err(denial), true) => {
                     let reason = format!("{:?} {} {}", denial.reason, denial.policies.join(", "), denial.detail);
-                    return Err(invalid(format!("the case {name:?} expects a permit, but is denied: {}", reason.trim())));
+                    return Err(invalid(format!(
+                        "the case {name:?} expects a permit, but is denied: {}",
+                        reason.trim()
+                    )));
                 }
                 _ => requests.push(EvaluationRequest { action, resource, context }),
             }

@@ -11,9 +11,9 @@ use woad_identity::token::VerifiedToken;
 use woad_identity::{UserId, access, domain};
 
 use super::engine::{PolicyEngine, PreparedRequest};
+use super::evaluation::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
 use super::files::PolicySetFiles;
 use super::named_users::{NamedUsers, UserMatch, find_user};
-use super::evaluation::{PolicyDenial, EvaluationRequest, DenialReason, PolicyResource};
 use super::subject::PolicySubject;
 
 /// Maximum number of group managers that a denial lists.
@@ -100,7 +100,8 @@ impl DecisionClient {
     /// Loads the client's active policies with their revision.
     pub fn load_policy_files(&self, read: &impl Read) -> Result<Option<(Revision, PolicySetFiles)>, AbortError> {
         let Some(set) = read.get::<PolicySets>(self.key())? else { return Ok(None) };
-        Ok(PolicySetFiles::load_version(read, &set.key.0, &set.key.1, set.row.version)?.map(|files| (set.revision, files)))
+        Ok(PolicySetFiles::load_version(read, &set.key.0, &set.key.1, set.row.version)?
+            .map(|files| (set.revision, files)))
     }
 
     fn prepare<'a>(
@@ -113,8 +114,15 @@ impl DecisionClient {
         Ok(engine.prepare(action, resource, context, &NamedUsers::load(read, &self.0, engine, request)?))
     }
 
-    fn load_subject(&self, read: &impl Read, engine: &PolicyEngine, id: &str) -> Result<Result<PolicySubject, DenialReason>, AbortError> {
-        let UserMatch::Found(user) = find_user(read, &self.0, id)? else { return Ok(Err(DenialReason::UnknownSubject)) };
+    fn load_subject(
+        &self,
+        read: &impl Read,
+        engine: &PolicyEngine,
+        id: &str,
+    ) -> Result<Result<PolicySubject, DenialReason>, AbortError> {
+        let UserMatch::Found(user) = find_user(read, &self.0, id)? else {
+            return Ok(Err(DenialReason::UnknownSubject));
+        };
         Ok(PolicySubject::load_if_active(read, &self.0, &user)?
             .map(|subject| subject.with_resolved_users(read, &self.0, engine))
             .transpose()?
@@ -122,7 +130,11 @@ impl DecisionClient {
     }
 
     /// Determines who can grant a role or a group. Returns `None` if there is no role or group with this name.
-    fn suggest_grant(&self, read: &impl Read, (is_role, name): (bool, String)) -> Result<Option<SuggestedGrant>, AbortError> {
+    fn suggest_grant(
+        &self,
+        read: &impl Read,
+        (is_role, name): (bool, String),
+    ) -> Result<Option<SuggestedGrant>, AbortError> {
         let (realm, client) = self.key();
         if is_role {
             let needs_approval = CatalogueCache::new(read, realm)

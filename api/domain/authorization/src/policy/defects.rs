@@ -11,8 +11,8 @@ use woad_identity::{Caller, RealmId, domain};
 
 use super::files::PolicySetFiles;
 use super::named_users::{UserMatch, find_user};
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
-use crate::error::{AuthorizationResult, AuthorizationError};
 
 /// The entity types whose literals must exist.
 pub(super) const REALM_TYPES: &[&str] = &["Group", "Role", "User"];
@@ -40,7 +40,12 @@ impl From<PolicyDefect> for AuthorizationError {
 }
 
 /// Returns the ID that a policy must use for the entity that `id` appears to mean.
-fn canonical_id(read: &impl Read, client: &StoredRecord<Clients>, kind: &str, id: &str) -> Result<Option<String>, AbortError> {
+fn canonical_id(
+    read: &impl Read,
+    client: &StoredRecord<Clients>,
+    kind: &str,
+    id: &str,
+) -> Result<Option<String>, AbortError> {
     let (view, (realm, application)) = (read.unguarded(), &client.key);
     match kind {
         "Group" if find_exact_group(view, realm, id)?.is_some() => Ok(Some(id.to_owned())),
@@ -48,7 +53,11 @@ fn canonical_id(read: &impl Read, client: &StoredRecord<Clients>, kind: &str, id
             .map_or(Ok(None), |group| domain::group::full_name(view, realm, group)),
         "Role" => {
             let name = id.strip_prefix(&format!("{application}/")).unwrap_or(id);
-            Ok(CatalogueCache::new(read, realm).get(application.as_str())?.roles.contains_key(name).then(|| name.to_owned()))
+            Ok(CatalogueCache::new(read, realm)
+                .get(application.as_str())?
+                .roles
+                .contains_key(name)
+                .then(|| name.to_owned()))
         }
         _ => match find_user(view, client, id)? {
             UserMatch::Found(user) => Ok(Some(domain::client::pairwise_subject(view, client, user.key.1)?.to_string())),
@@ -66,8 +75,9 @@ pub(super) fn find_unknown_entities(
 ) -> Result<Vec<PolicyDefect>, AbortError> {
     const MAX_REPORTED: usize = 20;
     let (mut checked, mut defects) = (BTreeSet::new(), Vec::new());
-    for literal in
-        entity_literals(file, text).into_iter().filter(|one| file.ends_with(POLICY_EXTENSION) && kinds.contains(&one.kind))
+    for literal in entity_literals(file, text)
+        .into_iter()
+        .filter(|one| file.ends_with(POLICY_EXTENSION) && kinds.contains(&one.kind))
     {
         let (kind, id) = (literal.kind, literal.id);
         if defects.len() == MAX_REPORTED || !checked.insert((kind, id.clone())) {
@@ -91,7 +101,11 @@ fn has_conditions(files: &BTreeMap<String, String>) -> bool {
     files.iter().any(|(name, text)| name.ends_with(POLICY_EXTENSION) && text.contains('{'))
 }
 
-fn describe_defects(view: &View<'_>, client: &StoredRecord<Clients>, kinds: &[&str]) -> Result<Vec<String>, AbortError> {
+fn describe_defects(
+    view: &View<'_>,
+    client: &StoredRecord<Clients>,
+    kinds: &[&str],
+) -> Result<Vec<String>, AbortError> {
     let files = PolicySetFiles::load_active(view, &client.key.0, &client.key.1)?;
     let mut defects = match has_conditions(&files.files).then(|| files.compile()) {
         Some(Err(error)) => return Ok(vec![error.to_string()]),
@@ -105,13 +119,21 @@ fn describe_defects(view: &View<'_>, client: &StoredRecord<Clients>, kinds: &[&s
 }
 
 /// Lists the defects of a client's active policies. This is slow, because it may compile them.
-pub fn list_stored_defects(view: &View<'_>, realm: &RealmId, client: &str, caller: &Caller) -> AuthorizationResult<Vec<String>> {
+pub fn list_stored_defects(
+    view: &View<'_>,
+    realm: &RealmId,
+    client: &str,
+    caller: &Caller,
+) -> AuthorizationResult<Vec<String>> {
     find::authorize(view, realm, caller, woad_identity::access::Permission::ReadRealm)?;
     Ok(describe_defects(view, &find::client(view, realm, client)?, REALM_TYPES)?)
 }
 
 /// Like [`list_stored_defects`], but omits missing groups and roles, which are reported among the realm's unresolved
 /// references.
-pub(crate) fn list_ineffective_policies(view: &View<'_>, client: &StoredRecord<Clients>) -> Result<Vec<String>, AbortError> {
+pub(crate) fn list_ineffective_policies(
+    view: &View<'_>,
+    client: &StoredRecord<Clients>,
+) -> Result<Vec<String>, AbortError> {
     describe_defects(view, client, &["User"])
 }

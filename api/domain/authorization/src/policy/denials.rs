@@ -96,7 +96,8 @@ impl MembershipPolicies {
             let own_roles = roles.iter().filter(|(role, _)| role.application() == set.key.1.as_str());
             let own_roles = own_roles.map(|(role, group)| (("Role".to_owned(), role.name().to_owned()), *group));
             let entities: Vec<_> = names.iter().cloned().chain(own_roles).collect();
-            let files = PolicySetFiles::load_version(view, realm, &set.key.1, set.row.version)?.unwrap_or_default().files;
+            let files =
+                PolicySetFiles::load_version(view, realm, &set.key.1, set.row.version)?.unwrap_or_default().files;
             let policies = files.into_iter().filter(|(name, _)| name.ends_with(POLICY_EXTENSION));
             result.files.extend(policies.map(|(_, text)| (text, entities.clone())));
         }

@@ -3,21 +3,21 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use cedar_policy::{
-    AuthorizationError, Authorizer, Context, Decision, Effect, Entities, Entity, EntityUid, Policy, PolicyId,
-    PolicySet, Request, RestrictedExpression, ValidationMode, ValidationWarning, Validator,
+    Authorizer, Context, Decision, Effect, Entities, Entity, EntityUid, Policy, PolicyId, PolicySet, Request,
+    RestrictedExpression, ValidationMode, ValidationWarning, Validator,
 };
 use serde_json::{Map, Value};
 use woad_identity::policy_set::{POLICY_EXTENSION, entity_literals};
 
 use super::defects::PolicyDefect;
-use super::index::{PolicyIndex, MAX_MENTIONED, PolicyBucket, scope_actions, scope_resource};
+use super::diagnostics::format_diagnostic;
+use super::evaluation::{DenialReason, EvaluationRequest, PolicyDenial, PolicyResource};
+use super::index::{MAX_MENTIONED, PolicyBucket, PolicyIndex, scope_actions, scope_resource};
 use super::lookups::EntityLookups;
 use super::named_users::NamedUsers;
-use super::diagnostics::format_diagnostic;
-use super::evaluation::{PolicyDenial, EvaluationRequest, DenialReason, PolicyResource};
-use super::schema::{SchemaAction, PolicySchema};
+use super::schema::{PolicySchema, SchemaAction};
 use super::subject::PolicySubject;
-use super::value::{UserAliases, convert_attributes, resolve_uid, entity_uid};
+use super::value::{UserAliases, convert_attributes, entity_uid, resolve_uid};
 use crate::error::AuthorizationError;
 
 /// The file extension of the schema file.
@@ -57,7 +57,8 @@ pub(crate) struct PreparedRequest<'a> {
 /// Parses and validates the policies in a file. Each is identified by its `@id`, or else by the file name and its
 /// position in the file.
 fn parse_policies(name: &str, text: &str, validator: &Validator) -> Result<Vec<Policy>, String> {
-    let parsed = PolicySet::from_str_with_depth_limit(text, MAX_DEPTH).map_err(|errors| format_diagnostic(&errors, text))?;
+    let parsed =
+        PolicySet::from_str_with_depth_limit(text, MAX_DEPTH).map_err(|errors| format_diagnostic(&errors, text))?;
     if parsed.templates().next().is_some() {
         return Err("templates (?principal, ?resource) are not supported".to_owned());
     }
@@ -86,9 +87,13 @@ impl PolicyEngine {
         let mut schemas = files.iter().filter(|(name, _)| name.ends_with(SCHEMA_EXTENSION));
         let (name, text) = schemas.next().map_or(("schema", ""), |(name, text)| (name.as_str(), text.as_str()));
         if let Some((second, _)) = schemas.next() {
-            return Err(AuthorizationError::InvalidPolicyFile(second.clone(), format!("a policy set can have only one schema, and it already has {name}")));
+            return Err(AuthorizationError::InvalidPolicyFile(
+                second.clone(),
+                format!("a policy set can have only one schema, and it already has {name}"),
+            ));
         }
-        let (schema, cedar) = PolicySchema::parse(text).map_err(|reason| AuthorizationError::InvalidPolicyFile(name.to_owned(), reason))?;
+        let (schema, cedar) = PolicySchema::parse(text)
+            .map_err(|reason| AuthorizationError::InvalidPolicyFile(name.to_owned(), reason))?;
         let (validator, mut engine) = (
             Validator::new(cedar),
             Self {
@@ -104,18 +109,23 @@ impl PolicyEngine {
             engine
                 .user_literals
                 .extend(entity_literals(name, text).into_iter().filter(|item| item.kind == "User").map(|item| item.id));
-            for policy in parse_policies(name, text, &validator).map_err(|reason| AuthorizationError::InvalidPolicyFile(name.clone(), reason))? {
+            for policy in parse_policies(name, text, &validator)
+                .map_err(|reason| AuthorizationError::InvalidPolicyFile(name.clone(), reason))?
+            {
                 let mut mentioned =
                     if policy.effect() == Effect::Permit { policy.entity_literals() } else { Vec::new() };
                 mentioned.retain(|uid| [&engine.schema.role, &engine.schema.group].contains(&uid.type_name()));
                 engine.index.add(&policy, &mentioned);
                 let id: &str = policy.id().as_ref();
-                let lookups =
-                    EntityLookups::analyse(&policy, &engine.schema).map_err(|reason| AuthorizationError::InvalidPolicyFile(name.clone(), reason))?;
+                let lookups = EntityLookups::analyse(&policy, &engine.schema)
+                    .map_err(|reason| AuthorizationError::InvalidPolicyFile(name.clone(), reason))?;
                 engine.read_users.extend(lookups.users);
                 engine.defects.extend(lookups.unavailable.iter().map(|data| PolicyDefect::unavailable(name, id, data)));
                 if let Some(other) = engine.policies.insert(id.to_owned(), policy.clone()) {
-                    return Err(AuthorizationError::InvalidPolicyFile(name.clone(), format!("two policies have the id {}", other.id())));
+                    return Err(AuthorizationError::InvalidPolicyFile(
+                        name.clone(),
+                        format!("two policies have the id {}", other.id()),
+                    ));
                 }
             }
         }
@@ -187,7 +197,9 @@ impl PolicyEngine {
         NamedUsers { aliases, subjects, ambiguous }: &NamedUsers,
     ) -> Result<PreparedRequest<'_>, PolicyDenial> {
         if let Some(id) = ambiguous {
-            return Err(PolicyDenial::invalid_value(format!("{id} is the subject of one user and the name of another")));
+            return Err(PolicyDenial::invalid_value(format!(
+                "{id} is the subject of one user and the name of another"
+            )));
         }
         let action = self.schema.actions.get(action).ok_or(DenialReason::UnknownAction)?;
         let declared =
@@ -196,13 +208,16 @@ impl PolicyEngine {
         let type_error = |position: &str, name: &str| {
             PolicyDenial::invalid_value(format!("{position}.{name} is not of the type that the schema declares"))
         };
-        let mut properties =
-            convert_attributes(shape, &resource.properties, aliases).map_err(|name| type_error("resource.properties", name))?;
-        let context = convert_attributes(&action.context, context, aliases).map_err(|name| type_error("context", name))?;
+        let mut properties = convert_attributes(shape, &resource.properties, aliases)
+            .map_err(|name| type_error("resource.properties", name))?;
+        let context =
+            convert_attributes(&action.context, context, aliases).map_err(|name| type_error("context", name))?;
         let context = Context::from_pairs(context).map_err(|error| PolicyDenial::invalid_value(error.to_string()))?;
         let mut parents = self.parse_parents(resource, aliases).ok_or_else(|| {
-            PolicyDenial::invalid_value(format!("resource.properties.parents must list at most {MAX_PARENTS} entities, each with a \
-                type from the schema and an id"))
+            PolicyDenial::invalid_value(format!(
+                "resource.properties.parents must list at most {MAX_PARENTS} entities, each with a \
+                type from the schema and an id"
+            ))
         })?;
         // The index would miss policies if a request made a group a member of a role.
         if [&self.schema.group, &self.schema.role].contains(&kind) && !parents.is_empty() {
@@ -210,8 +225,11 @@ impl PolicyEngine {
         }
         let (own_uid, mut users) = (resolve_uid(kind, &resource.id, aliases), HashMap::new());
         for subject in subjects {
-            let (id, stored, memberships) =
-                (entity_uid(&self.schema.user, &subject.id), self.user_attributes(subject)?, self.user_parents(subject));
+            let (id, stored, memberships) = (
+                entity_uid(&self.schema.user, &subject.id),
+                self.user_attributes(subject)?,
+                self.user_parents(subject),
+            );
             if id == own_uid {
                 // Stored attributes replace the request's properties of the same name.
                 properties.extend(stored);
@@ -223,7 +241,8 @@ impl PolicyEngine {
                 }
                 users.insert(
                     id.clone(),
-                    Entity::new(id, stored, memberships).map_err(|error| PolicyDenial::invalid_value(error.to_string()))?,
+                    Entity::new(id, stored, memberships)
+                        .map_err(|error| PolicyDenial::invalid_value(error.to_string()))?,
                 );
             }
         }
@@ -253,8 +272,11 @@ impl PolicyEngine {
                 continue;
             };
             // Omitting the attribute would let the user past a `forbid` that tests whether they have it.
-            let type_error =
-                || PolicyDenial::invalid_value(format!("the user's attribute {name} is not of the type that the schema declares"));
+            let type_error = || {
+                PolicyDenial::invalid_value(format!(
+                    "the user's attribute {name} is not of the type that the schema declares"
+                ))
+            };
             values.insert(name.clone(), kind.convert_text(text).ok_or_else(type_error)?);
         }
         Ok(values)
@@ -268,31 +290,41 @@ impl PolicyEngine {
 
 impl PreparedRequest<'_> {
     /// Builds the user's Cedar entity and returns it with its anchors.
-    fn build_principal(&self, subject: &PolicySubject, extra_parent: Option<&EntityUid>) -> Result<(Entity, Vec<EntityUid>), PolicyDenial> {
+    fn build_principal(
+        &self,
+        subject: &PolicySubject,
+        extra_parent: Option<&EntityUid>,
+    ) -> Result<(Entity, Vec<EntityUid>), PolicyDenial> {
         let (values, mut parents) = (self.engine.user_attributes(subject)?, self.engine.user_parents(subject));
         parents.extend(extra_parent.cloned());
         let own_uid = entity_uid(&self.engine.schema.user, &subject.id);
         let anchors = parents.iter().chain([&own_uid]).cloned().collect();
-        Ok((Entity::new(own_uid, values, parents).map_err(|error| PolicyDenial::invalid_value(error.to_string()))?, anchors))
+        Ok((
+            Entity::new(own_uid, values, parents).map_err(|error| PolicyDenial::invalid_value(error.to_string()))?,
+            anchors,
+        ))
     }
 
     fn decide_with(&self, subject: &PolicySubject, extra_parent: Option<&EntityUid>) -> Result<(), PolicyDenial> {
         let (principal, anchors) = self.build_principal(subject, extra_parent)?;
         let (principal_uid, resource_uid) = (principal.uid(), self.resource.uid());
         // If the user is also the resource, the resource has the user's stored attributes and groups.
-        let own_buckets = (principal_uid == resource_uid).then(|| self.engine.index.find_buckets(&anchors, &self.action.anchors));
+        let own_buckets =
+            (principal_uid == resource_uid).then(|| self.engine.index.find_buckets(&anchors, &self.action.anchors));
         let buckets = own_buckets.as_ref().unwrap_or(&self.buckets);
         let mut sets = buckets.iter().flat_map(|bucket| bucket.policies.matching(&anchors)).flatten().peekable();
         if sets.peek().is_none() {
             return Err(DenialReason::NotPermitted.into());
         }
-        let entities =
-            [principal, self.action.entity.clone()].into_iter().chain((principal_uid != resource_uid).then(|| self.resource.clone()));
+        let entities = [principal, self.action.entity.clone()]
+            .into_iter()
+            .chain((principal_uid != resource_uid).then(|| self.resource.clone()));
         let others = self.users.iter().filter(|(id, _)| **id != principal_uid).map(|(_, user)| user.clone());
-        let entities =
-            Entities::from_entities(entities.chain(others), None).map_err(|error| PolicyDenial::invalid_value(error.to_string()))?;
+        let entities = Entities::from_entities(entities.chain(others), None)
+            .map_err(|error| PolicyDenial::invalid_value(error.to_string()))?;
         let request = Request::new(principal_uid, self.action.entity.uid(), resource_uid, self.context.clone(), None);
-        let (request, authorizer) = (request.map_err(|error| PolicyDenial::invalid_value(error.to_string()))?, Authorizer::new());
+        let (request, authorizer) =
+            (request.map_err(|error| PolicyDenial::invalid_value(error.to_string()))?, Authorizer::new());
         let (mut permitted, mut forbids, mut failed) = (false, BTreeSet::new(), BTreeSet::new());
         for set in sets {
             let response = authorizer.is_authorized(&request, set, &entities);
@@ -305,7 +337,7 @@ impl PreparedRequest<'_> {
                 response
                     .diagnostics()
                     .errors()
-                    .map(|AuthorizationError::PolicyEvaluationError(error)| name(error.policy_id())),
+                    .map(|cedar_policy::AuthorizationError::PolicyEvaluationError(error)| name(error.policy_id())),
             );
         }
         // Cedar skips a policy that fails to evaluate, so a faulty `forbid` would deny nothing.

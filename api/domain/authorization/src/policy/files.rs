@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use woad_identity::access::Permission;
 use woad_identity::policy_set::{
-    self, BINDINGS_SINCE, FileBindings, KEPT_VERSIONS, POLICY_EXTENSION, PolicyFile, PolicyFiles, PolicySet, PolicySets,
-    PolicyVersion, PolicyVersions,
+    self, BINDINGS_SINCE, FileBindings, KEPT_VERSIONS, POLICY_EXTENSION, PolicyFile, PolicyFiles, PolicySet,
+    PolicySets, PolicyVersion, PolicyVersions,
 };
 use woad_identity::{Caller, ClientId, RealmId, domain};
 
@@ -20,8 +20,8 @@ use super::cases::{self, CASES_EXTENSION};
 use super::defects::{REALM_TYPES, find_unknown_entities};
 use super::engine::{PolicyEngine, SCHEMA_EXTENSION};
 use super::evaluation::EvaluationRequest;
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
-use crate::error::{AuthorizationResult, AuthorizationError};
 
 const MAX_FILES: usize = 64;
 const MAX_NAME: usize = 64;
@@ -97,7 +97,8 @@ impl PolicySetFiles {
         let bindings = policy_set::load_bindings(read, &stored_version)?;
         let mut all = Self { version, files: BTreeMap::new(), written: stored_version.row.files, bindings };
         for name in all.written.keys() {
-            let text = all.render(read, realm, client, name)?.ok_or_else(|| AbortError::corrupt("file of a policy set"))?;
+            let text =
+                all.render(read, realm, client, name)?.ok_or_else(|| AbortError::corrupt("file of a policy set"))?;
             all.files.insert(name.clone(), text);
         }
         Ok(Some(all))
@@ -139,11 +140,18 @@ impl PolicySetFiles {
     }
 
     /// Reads a version of a client's policy set, or the active version if `version` is `None`.
-    pub fn read(read: &impl Read, realm: &RealmId, client: &str, version: Option<u64>, caller: &Caller) -> AuthorizationResult<Self> {
+    pub fn read(
+        read: &impl Read,
+        realm: &RealmId,
+        client: &str,
+        version: Option<u64>,
+        caller: &Caller,
+    ) -> AuthorizationResult<Self> {
         find::authorize(read, realm, caller, Permission::ReadRealm)?;
         let client = find::client(read, realm, client)?.key.1;
         match version {
-            Some(version) => Ok(Self::load_version(read, realm, &client, version)?.ok_or(AuthorizationError::VersionNotFound(version))?),
+            Some(version) => Ok(Self::load_version(read, realm, &client, version)?
+                .ok_or(AuthorizationError::VersionNotFound(version))?),
             None => Ok(Self::load_active(read, realm, &client)?),
         }
     }
@@ -177,7 +185,10 @@ impl PolicySetFiles {
 impl PolicyChange {
     /// Applies the change to the versions that [`PolicySetFiles::read_for_change`] has read, and validates the result. This is slow: do
     /// not call it on a thread that serves requests.
-    pub fn validate(&self, [before, mut after]: [PolicySetFiles; 2]) -> Result<ValidatedPolicyChange, AuthorizationError> {
+    pub fn validate(
+        &self,
+        [before, mut after]: [PolicySetFiles; 2],
+    ) -> Result<ValidatedPolicyChange, AuthorizationError> {
         after.files.retain(|name, _| self.files.get(name).map_or(!self.only, Option::is_some));
         after.written.retain(|name, _| after.files.contains_key(name));
         for (name, text) in self.files.iter().filter_map(|(name, text)| Some((name, text.as_ref()?))) {
@@ -235,7 +246,13 @@ impl ValidatedPolicyChange {
 
 /// Activates a change. Every node uses it from its next decision. Returns the active version number, which stays the
 /// same if nothing changed.
-pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, validated: &ValidatedPolicyChange, caller: &Caller) -> AuthorizationResult<u64> {
+pub fn save(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    client: &str,
+    validated: &ValidatedPolicyChange,
+    caller: &Caller,
+) -> AuthorizationResult<u64> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     let (client, ValidatedPolicyChange { before, after, .. }) = (find::client(tx, realm, client)?.key.1, validated);
     let old = active_version(tx, realm, &client)?;
@@ -243,7 +260,8 @@ pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, validated: &Validate
     // deleted and created again.
     let is_unchanged =
         |name: &String| Ok::<_, AbortError>(after.render(tx, realm, &client, name)?.as_ref() == after.files.get(name));
-    if old != before.version || after.written.keys().map(is_unchanged).collect::<Result<Vec<_>, _>>()?.contains(&false) {
+    if old != before.version || after.written.keys().map(is_unchanged).collect::<Result<Vec<_>, _>>()?.contains(&false)
+    {
         return AuthorizationError::VersionConflict(old).into_result();
     }
     if before.files == after.files {
@@ -277,7 +295,11 @@ pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, validated: &Validate
 }
 
 /// Lists the clients that have policies, each with its active version.
-pub fn list_applications(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<(ClientId, u64)>> {
+pub fn list_applications(
+    view: &View<'_>,
+    realm: &RealmId,
+    caller: &Caller,
+) -> AuthorizationResult<Vec<(ClientId, u64)>> {
     find::authorize(view, realm, caller, Permission::ReadRealm)?;
     Ok(view.scan::<PolicySets>(realm, None, usize::MAX)?.into_iter().map(|set| (set.key.1, set.row.version)).collect())
 }
@@ -299,12 +321,23 @@ pub struct PolicyVersionView {
 }
 
 /// Lists the stored versions, starting with the active one.
-pub fn list_versions(view: &View<'_>, realm: &RealmId, client: &str, caller: &Caller) -> AuthorizationResult<Vec<PolicyVersionView>> {
+pub fn list_versions(
+    view: &View<'_>,
+    realm: &RealmId,
+    client: &str,
+    caller: &Caller,
+) -> AuthorizationResult<Vec<PolicyVersionView>> {
     find::authorize(view, realm, caller, Permission::ReadRealm)?;
     let all = view.scan::<PolicyVersions>(&find::client(view, realm, client)?.key, None, usize::MAX)?;
     let views = all.into_iter().rev().map(|stored_version| {
         let PolicyVersion { files, at_ms, policies, tests, .. } = stored_version.row;
-        PolicyVersionView { version: stored_version.key.2, saved_ms: at_ms, policies, tests, files: files.into_keys().collect() }
+        PolicyVersionView {
+            version: stored_version.key.2,
+            saved_ms: at_ms,
+            policies,
+            tests,
+            files: files.into_keys().collect(),
+        }
     });
     Ok(views.collect())
 }

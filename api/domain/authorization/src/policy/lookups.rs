@@ -79,10 +79,15 @@ impl<'a> VariableEnvironment<'a> {
             ("Var", Some("resource")) => self.resources.clone(),
             ("Var", Some("context")) => self.contexts.clone(),
             ("Value", _) if node.get("__entity").is_some() => {
-                vec![Operand::Entity(string_at(node, "/__entity/type"), ValueOrigin::Literal(string_at(node, "/__entity/id")))]
+                vec![Operand::Entity(
+                    string_at(node, "/__entity/type"),
+                    ValueOrigin::Literal(string_at(node, "/__entity/id")),
+                )]
             }
             ("Record", _) => vec![Operand::RecordLiteral(node)],
-            ("if-then-else", _) => [self.resolve_operands(node.get("then")), self.resolve_operands(node.get("else"))].concat(),
+            ("if-then-else", _) => {
+                [self.resolve_operands(node.get("then")), self.resolve_operands(node.get("else"))].concat()
+            }
             (".", _) => self
                 .resolve_operands(node.get("left"))
                 .into_iter()

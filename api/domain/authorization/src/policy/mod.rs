@@ -8,13 +8,13 @@ mod cases;
 mod decide;
 mod defects;
 mod denials;
+mod diagnostics;
 mod engine;
+mod evaluation;
 mod files;
 mod index;
 mod lookups;
 mod named_users;
-mod diagnostics;
-mod evaluation;
 mod schema;
 mod subject;
 mod value;
@@ -24,12 +24,14 @@ mod references_test;
 #[cfg(test)]
 mod tests;
 
-pub use decide::{DecisionClient, AccessDenial, SuggestedGrant};
+pub use decide::{AccessDenial, DecisionClient, SuggestedGrant};
 pub(crate) use defects::list_ineffective_policies;
 pub use defects::list_stored_defects;
 pub use denials::MembershipPolicies;
 pub use engine::PolicyEngine;
-pub use files::{PolicyChange, ValidatedPolicyChange, PolicySetFiles, PolicyVersionView, list_applications, save, list_versions};
+pub use evaluation::{DenialReason, EvaluationRequest, PolicyResource};
+pub use files::{
+    PolicyChange, PolicySetFiles, PolicyVersionView, ValidatedPolicyChange, list_applications, list_versions, save,
+};
 pub(crate) use named_users::NamedUsers;
-pub use evaluation::{EvaluationRequest, DenialReason, PolicyResource};
 pub(crate) use subject::PolicySubject;

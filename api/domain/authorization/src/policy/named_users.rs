@@ -8,10 +8,10 @@ use woad_identity::client::Clients;
 use woad_identity::user::Users;
 use woad_identity::{UserId, domain};
 
-use super::engine::{PolicyEngine, MAX_PARENTS, PARENTS};
+use super::engine::{MAX_PARENTS, PARENTS, PolicyEngine};
 use super::evaluation::PolicyResource;
 use super::subject::PolicySubject;
-use super::value::{UserAliases, RecordShape, SchemaType};
+use super::value::{RecordShape, SchemaType, UserAliases};
 
 /// The result of looking up a user by `sub` or user name.
 pub(super) enum UserMatch {
@@ -24,7 +24,8 @@ pub(super) enum UserMatch {
 /// Finds a user by the `sub` that the client knows. Unless the client's subjects are pairwise, the user name works too.
 pub(super) fn find_user(read: &impl Read, client: &StoredRecord<Clients>, id: &str) -> Result<UserMatch, AbortError> {
     let realm = &client.key.0;
-    let by_name = if client.row.pairwise_sector.is_empty() { domain::user::find_by_name(read, realm, id)? } else { None };
+    let by_name =
+        if client.row.pairwise_sector.is_empty() { domain::user::find_by_name(read, realm, id)? } else { None };
     let by_subject = match UserId::parse(id) {
         Ok(subject) => domain::user::get(read, realm, domain::client::resolve_subject(read, client, subject)?)?,
         Err(_) => return Ok(by_name.map(Box::new).map_or(UserMatch::Unknown, UserMatch::Found)),
@@ -138,7 +139,8 @@ impl NamedUsers {
                 UserMatch::Found(user) => {
                     let subject = resolve_entity_id(read, client, engine, id, &user)?;
                     if is_readable {
-                        let loaded = PolicySubject::load(read, client, &user)?.with_resolved_users(read, client, engine)?;
+                        let loaded =
+                            PolicySubject::load(read, client, &user)?.with_resolved_users(read, client, engine)?;
                         users.subjects.push(PolicySubject { id: subject.clone(), ..loaded });
                     }
                     users.aliases.insert(id.to_owned(), subject);

@@ -10,7 +10,7 @@ use woad_identity::{Caller, ClientId, GroupId};
 
 use super::tests::{PERMIT_ALL, build_change, build_request};
 use super::*;
-use crate::testing::{BEN, MIRA, Fixture, cells, assert_rejected, root, vo};
+use crate::testing::{BEN, Fixture, MIRA, assert_rejected, cells, root, vo};
 
 const SCHEMA: &str = "entity Drive; entity Folder in [Drive] { open: Bool };
     entity User in [Group, Role] { userName: String, email?: String, boss?: User };
@@ -53,7 +53,10 @@ fn a_ban_follows_its_group_through_a_rename_and_a_rollback() {
     let ban = forbid_when("principal in Group::\"guests\" // Group::\"guests\"\n");
     let case = json!([{ "name": "ban", "subject": { "groups": ["guests"] }, "action": "read", "resource": { "type": "Page", "id": "a" }, "decision": false }]);
     fixture
-        .apply_change(&build_change(&[("wiki.cedarschema", SCHEMA), ("wiki.cedar", &ban), ("t.json", &case.to_string())]), &root())
+        .apply_change(
+            &build_change(&[("wiki.cedarschema", SCHEMA), ("wiki.cedar", &ban), ("t.json", &case.to_string())]),
+            &root(),
+        )
         .unwrap();
     let revision = || fixture.with_engine(|view, asker, _| asker.policy_revision(view));
     let compiled = revision();
@@ -65,7 +68,10 @@ fn a_ban_follows_its_group_through_a_rename_and_a_rollback() {
     let shown = fixture.read(|view| PolicySetFiles::read(view, &vo(), "wiki", None, &root())).unwrap();
     assert_eq!(shown.files["wiki.cedar"], ban.replacen("guests", r#"the \"visitors\""#, 1));
     assert_eq!(fixture.apply_change(&build_change(&[("more.cedar", PERMIT_ALL)]), &root()), Ok(2));
-    assert_eq!(fixture.apply_change(&PolicyChange { from_version: Some(1), ..PolicyChange::default() }, &root()), Ok(3));
+    assert_eq!(
+        fixture.apply_change(&PolicyChange { from_version: Some(1), ..PolicyChange::default() }, &root()),
+        Ok(3)
+    );
     assert_eq!(reasons(), [json!("forbidden"), Value::Null]);
 }
 
@@ -111,7 +117,10 @@ fn only_an_administrator_gives_a_group_a_name_that_a_stored_policy_leaves_unreso
     fixture.create_group(2, "leads", Some(1));
     assert_rejected(fixture.rename_group(other, "lab", &helen), "name-reserved");
     let lab = fixture.create_group(3, "lab", None);
-    assert_rejected(fixture.run(|tx| group::set_parent(tx, &vo(), GroupId([2; 16]), Some(lab), &helen).into_result()), "name-reserved");
+    assert_rejected(
+        fixture.run(|tx| group::set_parent(tx, &vo(), GroupId([2; 16]), Some(lab), &helen).into_result()),
+        "name-reserved",
+    );
     let new = NewGroup { id: GroupId([4; 16]), name: "leads".into(), parent: Some(lab), ..NewGroup::default() };
     assert_rejected(fixture.run(|tx| group::create(tx, &vo(), &new, &helen).into_result()), "name-reserved");
     fixture.join(MIRA, fixture.create_group(4, "leads", Some(3)));
@@ -145,7 +154,9 @@ fn users_in_a_request_have_their_groups_and_attributes() {
         });
         assert_eq!(reasons, [json!("forbidden"), json!("forbidden"), Value::Null], "{condition}");
     }
-    fixture.save_policies(SCHEMA, &format!(r#"{PERMIT_ALL} forbid (principal, action, resource in Group::"embargoed");"#)).unwrap();
+    fixture
+        .save_policies(SCHEMA, &format!(r#"{PERMIT_ALL} forbid (principal, action, resource in Group::"embargoed");"#))
+        .unwrap();
     let view =
         serde_json::from_value(json!({ "action": "view", "resource": { "type": "User", "id": "ben" } })).unwrap();
     assert_eq!(fixture.decide("mira", &view)["reason"], "forbidden");
@@ -169,13 +180,19 @@ fn a_user_name_that_is_the_id_of_another_user_gets_no_decision() {
 #[test]
 fn only_an_administrator_renames_or_moves_a_group_that_a_policy_names() {
     let fixture = Fixture::new();
-    let (lab, guests, other) =
-        (fixture.create_group(1, "lab", None), fixture.create_group(2, "guests", Some(1)), fixture.create_group(3, "other", None));
+    let (lab, guests, other) = (
+        fixture.create_group(1, "lab", None),
+        fixture.create_group(2, "guests", Some(1)),
+        fixture.create_group(3, "other", None),
+    );
     fixture.save_policies(SCHEMA, &forbid_when(r#"principal in Group::"lab/guests""#)).unwrap();
     let helen = fixture.caller("helen");
     for id in [lab, guests] {
         assert_rejected(fixture.rename_group(id, "visitors", &helen), "only an administrator");
-        assert_rejected(fixture.run(|tx| group::set_parent(tx, &vo(), id, Some(other), &helen).into_result()), "only an administrator");
+        assert_rejected(
+            fixture.run(|tx| group::set_parent(tx, &vo(), id, Some(other), &helen).into_result()),
+            "only an administrator",
+        );
     }
     fixture.rename_group(other, "visitors", &helen).unwrap();
 }
@@ -183,7 +200,8 @@ fn only_an_administrator_renames_or_moves_a_group_that_a_policy_names() {
 #[test]
 fn the_full_name_of_a_group_is_never_the_id_of_another() {
     let fixture = Fixture::new();
-    let (admins, members, unused) = (fixture.create_group(1, "admins", None), fixture.create_group(2, "members", None), GroupId([9; 16]));
+    let (admins, members, unused) =
+        (fixture.create_group(1, "admins", None), fixture.create_group(2, "members", None), GroupId([9; 16]));
     let create = |name: String| {
         let new = NewGroup { id: unused, name, ..NewGroup::default() };
         fixture.run(|tx| group::create(tx, &vo(), &new, &root()).into_result())
@@ -191,7 +209,10 @@ fn the_full_name_of_a_group_is_never_the_id_of_another() {
     assert_rejected(fixture.rename_group(members, &admins.to_string(), &root()), "id of another group");
     assert_rejected(create(admins.to_string()), "id of another group");
     let nested = fixture.create_group(3, &admins.to_string(), Some(2));
-    assert_rejected(fixture.run(|tx| group::set_parent(tx, &vo(), nested, None, &root()).into_result()), "id of another group");
+    assert_rejected(
+        fixture.run(|tx| group::set_parent(tx, &vo(), nested, None, &root()).into_result()),
+        "id of another group",
+    );
     fixture.rename_group(members, &unused.to_string(), &root()).unwrap();
     assert_rejected(create("new".into()), "id of another group");
 }

@@ -8,7 +8,7 @@ use cedar_policy::{
 use serde_json::{Map, Value};
 
 use super::diagnostics::format_diagnostic;
-use super::value::{RecordShape, SchemaType, parse_type_name, entity_uid};
+use super::value::{RecordShape, SchemaType, entity_uid, parse_type_name};
 
 /// The entity types that are added to a schema that does not declare them.
 const BUILT_IN_ENTITIES: [(&str, &str); 3] = [
@@ -78,7 +78,8 @@ fn parse_type(declared: &Value, common: &Map<String, Value>, depth: usize) -> Re
         "Bool" | "Boolean" => SchemaType::Bool,
         "Set" => SchemaType::Set(Box::new(parse_type(declared.get("element").unwrap_or(&Value::Null), common, depth)?)),
         "Record" => {
-            let all = object_members(declared, "attributes").map(|(name, item)| Ok((name.clone(), parse_type(item, common, depth)?)));
+            let all = object_members(declared, "attributes")
+                .map(|(name, item)| Ok((name.clone(), parse_type(item, common, depth)?)));
             SchemaType::Record(all.collect::<Result<_, String>>()?)
         }
         "Entity" => SchemaType::Entity(parse_type_name(text("name"))?),
@@ -97,22 +98,27 @@ impl PolicySchema {
         if is_too_deep(text) {
             return Err(format!("types are nested more than {MAX_DEPTH} deep"));
         }
-        let (fragment, _) = SchemaFragment::from_cedarschema_str(text).map_err(|error| format_diagnostic(&error, text))?;
+        let (fragment, _) =
+            SchemaFragment::from_cedarschema_str(text).map_err(|error| format_diagnostic(&error, text))?;
         let declared = fragment.to_json_value().map_err(|error| error.to_string())?;
         if declared.as_object().is_some_and(|namespaces| namespaces.keys().any(|name| !name.is_empty())) {
             return Err("a schema must not use a namespace: each application has its own schema".to_owned());
         }
-        let missing = BUILT_IN_ENTITIES.iter().filter(|(name, _)| declared.pointer(&format!("//entityTypes/{name}")).is_none());
+        let missing =
+            BUILT_IN_ENTITIES.iter().filter(|(name, _)| declared.pointer(&format!("//entityTypes/{name}")).is_none());
         let text = missing.fold(text.to_owned(), |text, (_, declaration)| format!("{text}\n{declaration}"));
-        let (cedar, _) = cedar_policy::Schema::from_cedarschema_str(&text).map_err(|error| format_diagnostic(&error, &text))?;
+        let (cedar, _) =
+            cedar_policy::Schema::from_cedarschema_str(&text).map_err(|error| format_diagnostic(&error, &text))?;
         let (json, _) = schema_str_to_json_with_resolved_types(&text).map_err(|error| error.to_string())?;
         let json = json.get("").unwrap_or(&Value::Null);
         let common = json.get("commonTypes").and_then(Value::as_object).cloned().unwrap_or_default();
-        let shape =
-            |declared: Option<&Value>| match declared.map(|declared| parse_type(declared, &common, MAX_DEPTH)).transpose()? {
-                Some(SchemaType::Record(shape)) => Ok::<_, String>(shape),
-                _ => Ok(RecordShape::new()),
-            };
+        let shape = |declared: Option<&Value>| match declared
+            .map(|declared| parse_type(declared, &common, MAX_DEPTH))
+            .transpose()?
+        {
+            Some(SchemaType::Record(shape)) => Ok::<_, String>(shape),
+            _ => Ok(RecordShape::new()),
+        };
         let (mut entities, mut types_with_parents) = (BTreeMap::new(), BTreeSet::new());
         for (name, declared) in object_members(json, "entityTypes") {
             entities.insert(name.clone(), (parse_type_name(name)?, shape(declared.get("shape"))?));
@@ -122,7 +128,9 @@ impl PolicySchema {
         let mut actions = BTreeMap::new();
         for (name, declared) in object_members(json, "actions") {
             let action_uid = entity_uid(&kind, name);
-            let (Some(entity), Some(types)) = (all.get(&action_uid), cedar.resources_for_action(&action_uid)) else { continue };
+            let (Some(entity), Some(types)) = (all.get(&action_uid), cedar.resources_for_action(&action_uid)) else {
+                continue;
+            };
             let anchors = all.ancestors(&action_uid).into_iter().flatten().chain([&action_uid]).cloned().collect();
             let (resource_types, context) =
                 (types.map(ToString::to_string).collect(), shape(declared.pointer("/appliesTo/context"))?);

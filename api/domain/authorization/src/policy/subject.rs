@@ -34,21 +34,33 @@ impl PolicySubject {
     }
 
     /// Loads a user's attributes, groups and roles, regardless of their status.
-    pub(super) fn load(read: &impl Read, client: &StoredRecord<Clients>, user: &StoredRecord<Users>) -> Result<Self, AbortError> {
+    pub(super) fn load(
+        read: &impl Read,
+        client: &StoredRecord<Clients>,
+        user: &StoredRecord<Users>,
+    ) -> Result<Self, AbortError> {
         let ((realm, id), row) = (&user.key, &user.row);
         // Values that users set themselves grant no access, and no attribute can override the user name or email
         // address.
         let self_asserted = Provenance::SelfService.to_stored();
-        let trusted = row.attributes.iter().filter(|attribute| attribute.provenance != self_asserted && attribute.name != "email");
-        let mut attributes: BTreeMap<String, String> = trusted.map(|attribute| (attribute.name.clone(), attribute.value.clone())).collect();
+        let trusted = row
+            .attributes
+            .iter()
+            .filter(|attribute| attribute.provenance != self_asserted && attribute.name != "email");
+        let mut attributes: BTreeMap<String, String> =
+            trusted.map(|attribute| (attribute.name.clone(), attribute.value.clone())).collect();
         attributes.insert("userName".to_owned(), row.user_name.clone());
         let email = row.primary_email().filter(|email| email.verified || email.provenance != self_asserted);
         attributes.extend(email.map(|email| ("email".to_owned(), email.value.clone())));
-        let held = CatalogueCache::new(read, realm).effective_roles(*id, &|application| application == client.key.1.as_str())?;
+        let held = CatalogueCache::new(read, realm)
+            .effective_roles(*id, &|application| application == client.key.1.as_str())?;
         Ok(Self {
             id: domain::client::pairwise_subject(read, client, *id)?.to_string(),
             attributes,
-            groups: domain::group::effective_groups(read, realm, *id)?.into_iter().map(|group| group.full_name).collect(),
+            groups: domain::group::effective_groups(read, realm, *id)?
+                .into_iter()
+                .map(|group| group.full_name)
+                .collect(),
             roles: held.iter().map(|held| held.role.name().to_owned()).collect(),
         })
     }

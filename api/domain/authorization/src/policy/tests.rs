@@ -8,7 +8,7 @@ use woad_identity::{Caller, ClientId, UserId, domain, realm};
 
 use super::*;
 use crate::report::PolicySimulation;
-use crate::testing::{BEN, DENIED, MIRA, Fixture, cells, assert_rejected, root, vo};
+use crate::testing::{BEN, DENIED, Fixture, MIRA, assert_rejected, cells, root, vo};
 
 const SCHEMA: &str = "entity Folder; entity Page in [Folder] { locked?: Bool };
     action read, edit appliesTo { principal: User, resource: Page };";
@@ -43,10 +43,16 @@ impl Fixture {
 
     pub(super) fn with_engine<T>(
         &self,
-        evaluate: impl FnOnce(&raft_store_core::View<'_>, &DecisionClient, &PolicyEngine) -> Result<T, raft_store_core::AbortError>,
+        evaluate: impl FnOnce(
+            &raft_store_core::View<'_>,
+            &DecisionClient,
+            &PolicyEngine,
+        ) -> Result<T, raft_store_core::AbortError>,
     ) -> T {
         let evaluated = self.memory.with_view(|view| {
-            let client = DecisionClient::new_for_test(domain::client::get(view, &vo(), &ClientId::parse("wiki").unwrap())?.unwrap());
+            let client = DecisionClient::new_for_test(
+                domain::client::get(view, &vo(), &ClientId::parse("wiki").unwrap())?.unwrap(),
+            );
             evaluate(view, &client, &client.load_policy_files(view)?.unwrap().1.compile().unwrap())
         });
         evaluated.unwrap()
@@ -89,7 +95,8 @@ fn request_that_no_policy_covers_is_denied() {
     let fixture = Fixture::new();
     fixture.save_policies(SCHEMA, PERMIT_ALL).unwrap();
     let read = build_request("read", &json!({}));
-    let elsewhere = EvaluationRequest { resource: PolicyResource { kind: "Disk".into(), ..read.resource.clone() }, ..read.clone() };
+    let elsewhere =
+        EvaluationRequest { resource: PolicyResource { kind: "Disk".into(), ..read.resource.clone() }, ..read.clone() };
     fixture.set_user_active(BEN, false);
     for (user, request, reason) in [
         ("nobody", &read, "unknown_subject"),
@@ -111,7 +118,9 @@ fn denial_suggests_grants_and_roles_of_other_applications_are_ignored() {
     fixture.define_role("wiki/editor", &[]);
     fixture.define_role("batch/editor", &[]);
     fixture.grant_role("batch/editor", User(MIRA));
-    fixture.save_policies(SCHEMA, &format!(r#"{EDITORS} permit (principal in Group::"cms", action, resource);"#)).unwrap();
+    fixture
+        .save_policies(SCHEMA, &format!(r#"{EDITORS} permit (principal in Group::"cms", action, resource);"#))
+        .unwrap();
     let edit = build_request("edit", &json!({}));
     let grants = json!([
         { "group": "cms", "granted_by": "managers", "managers": [BEN.to_string()] },
@@ -121,7 +130,12 @@ fn denial_suggests_grants_and_roles_of_other_applications_are_ignored() {
     fixture.grant_role("wiki/editor", User(MIRA));
     assert_eq!(fixture.decide("mira", &edit), true);
     assert_eq!(
-        fixture.with_engine(|view, client, engine| client.search_actions(view, engine, "mira", (&edit.resource, &edit.context))),
+        fixture.with_engine(|view, client, engine| client.search_actions(
+            view,
+            engine,
+            "mira",
+            (&edit.resource, &edit.context)
+        )),
         ["edit"]
     );
     assert_eq!(
@@ -136,7 +150,8 @@ fn versions_are_kept_and_a_change_must_pass_the_test_cases() {
     fixture.define_role("wiki/editor", &[]);
     let case = json!([{ "name": "editors edit", "subject": { "roles": ["editor"] }, "action": "edit",
         "resource": { "type": "Page", "id": "home" }, "decision": true }]);
-    let first = build_change(&[("wiki.cedarschema", SCHEMA), ("wiki.cedar", EDITORS), ("wiki.json", &case.to_string())]);
+    let first =
+        build_change(&[("wiki.cedarschema", SCHEMA), ("wiki.cedar", EDITORS), ("wiki.json", &case.to_string())]);
     assert_rejected(fixture.apply_change(&first, &fixture.caller("helen")), DENIED);
     assert_eq!(fixture.apply_change(&first, &root()), Ok(1));
     assert_eq!(fixture.save_policies(&format!("\u{feff}{}", SCHEMA.replace('\n', "\r\n")), EDITORS), Ok(1));
@@ -148,7 +163,10 @@ fn versions_are_kept_and_a_change_must_pass_the_test_cases() {
     let stale = fixture.validate_change(&build_change(&[("more.cedar", PERMIT_ALL)])).unwrap();
     assert_eq!(fixture.save_policies(SCHEMA, PERMIT_ALL), Ok(2));
     assert_rejected(fixture.run(|tx| save(tx, &vo(), "wiki", &stale, &root())), "at version 2");
-    assert_eq!(fixture.apply_change(&PolicyChange { from_version: Some(1), ..PolicyChange::default() }, &root()), Ok(3));
+    assert_eq!(
+        fixture.apply_change(&PolicyChange { from_version: Some(1), ..PolicyChange::default() }, &root()),
+        Ok(3)
+    );
     assert_eq!(fixture.decide("mira", &build_request("read", &json!({})))["reason"], "not_permitted");
 }
 
@@ -159,9 +177,11 @@ fn dry_run_lists_users_who_would_gain_or_lose_access() {
     fixture.grant_role("wiki/editor", User(MIRA));
     fixture.join(BEN, fixture.create_group(1, "cms", None));
     fixture.save_policies(SCHEMA, EDITORS).unwrap();
-    let validated =
-        fixture.validate_change(&build_change(&[("wiki.cedar", &EDITORS.replace("Role::\"editor", "Group::\"cms"))])).unwrap();
-    let table = fixture.run_report(PolicySimulation::new(validated, &[]).unwrap().start(&vo(), "wiki", None, &root()), usize::MAX);
+    let validated = fixture
+        .validate_change(&build_change(&[("wiki.cedar", &EDITORS.replace("Role::\"editor", "Group::\"cms"))]))
+        .unwrap();
+    let table = fixture
+        .run_report(PolicySimulation::new(validated, &[]).unwrap().start(&vo(), "wiki", None, &root()), usize::MAX);
     assert_eq!(
         cells(&table, &["user_name", "gains", "loses"]),
         [r#"ben ["edit Page:any"] []"#, r#"mira [] ["edit Page:any"]"#]

@@ -64,7 +64,11 @@ impl SchemaType {
             Self::Long => text.trim().parse().ok().map(RestrictedExpression::new_long),
             Self::Bool => text.trim().to_ascii_lowercase().parse().ok().map(RestrictedExpression::new_bool),
             Self::Set(element) => {
-                let all = text.split(',').map(str::trim).filter(|item| !item.is_empty()).map(|item| element.convert_text(item));
+                let all = text
+                    .split(',')
+                    .map(str::trim)
+                    .filter(|item| !item.is_empty())
+                    .map(|item| element.convert_text(item));
                 all.collect::<Option<Vec<_>>>().map(RestrictedExpression::new_set)
             }
             Self::String | Self::Record(_) | Self::Entity(_) | Self::Extension(_) => {
@@ -83,5 +87,7 @@ pub(super) fn convert_attributes<'a>(
 ) -> Result<Vec<(String, RestrictedExpression)>, &'a str> {
     let present =
         shape.iter().filter_map(|(name, kind)| Some((name, kind, given.get(name).filter(|value| !value.is_null())?)));
-    present.map(|(name, kind, value)| Ok((name.clone(), kind.convert_json(value, aliases).ok_or(name.as_str())?))).collect()
+    present
+        .map(|(name, kind, value)| Ok((name.clone(), kind.convert_json(value, aliases).ok_or(name.as_str())?)))
+        .collect()
 }

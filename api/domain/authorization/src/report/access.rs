@@ -8,26 +8,37 @@ use woad_identity::scope::ScopeList;
 use woad_identity::user::Users;
 use woad_identity::{GroupId, RealmId, domain, token};
 
+use super::access_filter::{AccessEntry, AccessFilter, COLUMNS};
 use super::parameters::ReportParameters;
 use super::past_access;
-use super::access_filter::{AccessFilter, AccessEntry, COLUMNS};
 use super::table::{ReportColumns, ReportRow, ReportStep, scan_listed_users, scan_users};
-use crate::error::{AuthorizationResult, AuthorizationError};
+use crate::error::{AuthorizationError, AuthorizationResult};
 
-fn build_rows(view: &View<'_>, realm: &StoredRecord<Realms>, user: StoredRecord<Users>, filter: &AccessFilter) -> Result<Vec<ReportRow>, AbortError> {
+fn build_rows(
+    view: &View<'_>,
+    realm: &StoredRecord<Realms>,
+    user: StoredRecord<Users>,
+    filter: &AccessFilter,
+) -> Result<Vec<ReportRow>, AbortError> {
     let (id, mut all) = (user.key.1, Vec::new());
     let name =
         |group: Option<GroupId>| group.map_or(Ok(None), |group| domain::group::full_name(view, &realm.key, group));
     if matches!(filter, AccessFilter::User(_) | AccessFilter::Group(_)) {
-        let groups =
-            domain::group::effective_groups(view, &realm.key, id)?.into_iter().filter(|group| filter.matches_group(group.id));
+        let groups = domain::group::effective_groups(view, &realm.key, id)?
+            .into_iter()
+            .filter(|group| filter.matches_group(group.id));
         all.extend(groups.map(|group| AccessEntry::direct("group", group.full_name, group.ends_ms)));
     }
     if !matches!(filter, AccessFilter::Group(_) | AccessFilter::Scope(_)) {
-        let held = CatalogueCache::new(view, &realm.key).effective_roles(id, &|application| filter.matches_application(application))?;
+        let held = CatalogueCache::new(view, &realm.key)
+            .effective_roles(id, &|application| filter.matches_application(application))?;
         for held in held.into_iter().filter(|held| filter.matches_role(&held.role)) {
             let (by_group, through) = (name(held.via_group)?, held.included_by.map(|role| role.to_string()));
-            all.push(AccessEntry { by_group, through, ..AccessEntry::direct("role", held.role.to_string(), held.ends_ms) });
+            all.push(AccessEntry {
+                by_group,
+                through,
+                ..AccessEntry::direct("role", held.role.to_string(), held.ends_ms)
+            });
         }
     }
     let scopes: ScopeList = match filter {
@@ -35,7 +46,10 @@ fn build_rows(view: &View<'_>, realm: &StoredRecord<Realms>, user: StoredRecord<
             for held in domain::role::list_for_user(view, &realm.key, &user)? {
                 let role = name(held.role.group())?
                     .map_or_else(|| held.role.name().to_owned(), |group| format!("manager:{group}"));
-                all.push(AccessEntry { by_group: name(held.via_group)?, ..AccessEntry::direct("woad-role", role, held.ends_ms) });
+                all.push(AccessEntry {
+                    by_group: name(held.via_group)?,
+                    ..AccessEntry::direct("woad-role", role, held.ends_ms)
+                });
             }
             token::list_scopes_in_use(view, realm)?.into_iter().collect()
         }
@@ -54,7 +68,11 @@ fn build_rows(view: &View<'_>, realm: &StoredRecord<Realms>, user: StoredRecord<
     Ok(all.into_iter().map(|access| access.into_row(id, Some(&user_name), active)).collect())
 }
 
-pub(super) fn start(view: &View<'_>, realm: &RealmId, parameters: &ReportParameters) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+pub(super) fn start(
+    view: &View<'_>,
+    realm: &RealmId,
+    parameters: &ReportParameters,
+) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let at_ms: Option<u64> = parameters.number("at_ms")?;
     let filter = AccessFilter::parse(view, realm, parameters, at_ms.is_some())?;
     if let Some(at_ms) = at_ms {
@@ -66,15 +84,20 @@ pub(super) fn start(view: &View<'_>, realm: &RealmId, parameters: &ReportParamet
         return AuthorizationError::RoleNotFound(role.to_string()).into_result();
     }
     let step_filter = filter.clone();
-    let to_rows = move |view: &View<'_>, realm: &StoredRecord<Realms>, user| build_rows(view, realm, user, &step_filter);
+    let to_rows =
+        move |view: &View<'_>, realm: &StoredRecord<Realms>, user| build_rows(view, realm, user, &step_filter);
     let step = match filter {
-        AccessFilter::User(id) => {
-            scan_listed_users(move |view, realm, _, _| Ok(domain::user::get(view, realm, id)?.into_iter().collect()), to_rows)
-        }
+        AccessFilter::User(id) => scan_listed_users(
+            move |view, realm, _, _| Ok(domain::user::get(view, realm, id)?.into_iter().collect()),
+            to_rows,
+        ),
         AccessFilter::Group(group) => scan_listed_users(
             move |view, realm, after, limit| {
                 let members = domain::group::list_members(view, realm, group, after, limit)?;
-                members.iter().filter_map(|membership| domain::user::get(view, realm, membership.key.1).transpose()).collect()
+                members
+                    .iter()
+                    .filter_map(|membership| domain::user::get(view, realm, membership.key.1).transpose())
+                    .collect()
             },
             to_rows,
         ),

@@ -8,7 +8,7 @@ use woad_identity::{GroupId, RealmId, UserId};
 
 use super::parameters::ReportParameters;
 use super::table::{ReportColumns, ReportRow};
-use crate::error::{AuthorizationResult, AuthorizationError};
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::time::format_timestamp;
 use crate::{find, role};
 
@@ -30,9 +30,15 @@ pub(super) enum AccessFilter {
 impl AccessFilter {
     /// Parses the filter from the report's parameters. In a report on the past, an ID may refer to an object that no
     /// longer exists.
-    pub(super) fn parse(read: &impl Read, realm: &RealmId, parameters: &ReportParameters, is_past: bool) -> AuthorizationResult<Self> {
+    pub(super) fn parse(
+        read: &impl Read,
+        realm: &RealmId,
+        parameters: &ReportParameters,
+        is_past: bool,
+    ) -> AuthorizationResult<Self> {
         let names = ["user", "group", "application", "role", "scope"];
-        let given: Vec<(&str, &str)> = names.into_iter().filter_map(|name| Some((name, parameters.get(name)?))).collect();
+        let given: Vec<(&str, &str)> =
+            names.into_iter().filter_map(|name| Some((name, parameters.get(name)?))).collect();
         Ok(match given.as_slice() {
             [("user", text)] => Self::User(
                 UserId::parse(text)
@@ -47,10 +53,22 @@ impl AccessFilter {
             [("application", text)] => Self::Application(find::client(read, realm, text)?.key.1.to_string()),
             [("role", text)] => Self::Role(role::parse_name(text)?),
             [("scope", _)] if is_past => {
-                return AuthorizationError::invalid_field("at_ms", "past access can be reported for groups and roles, but not for scopes").into_result();
+                return AuthorizationError::invalid_field(
+                    "at_ms",
+                    "past access can be reported for groups and roles, but not for scopes",
+                )
+                .into_result();
             }
-            [("scope", text)] => Self::Scope(Scope::parse(text).map_err(|error| AuthorizationError::invalid_field("scope", error))?),
-            _ => return AuthorizationError::invalid_field("user", "specify exactly one of user, group, application, role and scope").into_result(),
+            [("scope", text)] => {
+                Self::Scope(Scope::parse(text).map_err(|error| AuthorizationError::invalid_field("scope", error))?)
+            }
+            _ => {
+                return AuthorizationError::invalid_field(
+                    "user",
+                    "specify exactly one of user, group, application, role and scope",
+                )
+                .into_result();
+            }
         })
     }
 

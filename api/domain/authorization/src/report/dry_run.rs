@@ -4,16 +4,16 @@
 use raft_store_core::{AbortError, View};
 use serde_json::Value;
 use woad_identity::access::Permission;
-use woad_identity::policy::{ScopePolicyDraft, PolicyFields, PolicyId};
+use woad_identity::policy::{PolicyFields, PolicyId, ScopePolicyDraft};
 use woad_identity::scope::Scope;
 use woad_identity::step::OperationError;
 use woad_identity::token::ScopePolicySimulation;
 use woad_identity::user::Users;
 use woad_identity::{Caller, RealmId, domain, realm};
 
-use super::table::{ReportColumns, RunningReport, ReportRow, user_cells, scan_users};
-use crate::policy::{ValidatedPolicyChange, PolicyEngine, NamedUsers, EvaluationRequest, PolicySubject};
-use crate::error::{AuthorizationResult, AuthorizationError};
+use super::table::{ReportColumns, ReportRow, RunningReport, scan_users, user_cells};
+use crate::error::{AuthorizationError, AuthorizationResult};
+use crate::policy::{EvaluationRequest, NamedUsers, PolicyEngine, PolicySubject, ValidatedPolicyChange};
 
 const COLUMNS: ReportColumns = &["user_id", "user_name", "gains", "loses"];
 /// Maximum number of requests to evaluate for each user.
@@ -35,8 +35,13 @@ pub fn simulate_scope_policy(
     after: Option<&str>,
     caller: &Caller,
 ) -> AuthorizationResult<RunningReport> {
-    let draft = ScopePolicyDraft::new(view, realm, change, caller)?.map_err(|error| OperationError::Rejected(error.into()))?;
-    let simulation = ScopePolicySimulation::new(view, &realm::get(view, realm)?.ok_or_else(|| AbortError::corrupt("realm"))?, draft)?;
+    let draft =
+        ScopePolicyDraft::new(view, realm, change, caller)?.map_err(|error| OperationError::Rejected(error.into()))?;
+    let simulation = ScopePolicySimulation::new(
+        view,
+        &realm::get(view, realm)?.ok_or_else(|| AbortError::corrupt("realm"))?,
+        draft,
+    )?;
     let step = scan_users(move |view, realm, user| {
         if !domain::user::can_act(view, &user)? {
             return Ok(Vec::new());
@@ -61,14 +66,22 @@ impl PolicySimulation {
     pub fn new(validated: ValidatedPolicyChange, given: &[EvaluationRequest]) -> Result<Self, AuthorizationError> {
         let (before, after, mut requests) = (validated.before.compile()?, validated.engine, Vec::new());
         let derive_requests = || {
-            [validated.test_requests, after.requests_for_new_policies(Some(&before)), before.requests_for_new_policies(Some(&after))].concat()
+            [
+                validated.test_requests,
+                after.requests_for_new_policies(Some(&before)),
+                before.requests_for_new_policies(Some(&after)),
+            ]
+            .concat()
         };
         for request in if given.is_empty() { derive_requests() } else { given.to_vec() } {
             if !requests.contains(&request) {
                 requests.push(request);
             }
             if requests.len() > MAX_REQUESTS {
-                return Err(AuthorizationError::LimitExceeded(MAX_REQUESTS, "questions in a dry run: specify the relevant ones"));
+                return Err(AuthorizationError::LimitExceeded(
+                    MAX_REQUESTS,
+                    "questions in a dry run: specify the relevant ones",
+                ));
             }
         }
         Ok(Self { before, after, requests })

@@ -4,21 +4,25 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{Read as _, View};
 use woad_identity::access::{self, Permission};
-use woad_identity::app_role::{RoleAssignments, CatalogueCache};
-use woad_identity::subscription::{Subscriptions, ProvisionedUsers};
+use woad_identity::app_role::{CatalogueCache, RoleAssignments};
 use woad_identity::review::ReviewItems;
 use woad_identity::role::RoleHolder;
-use woad_identity::{Caller, SourceId, RealmId, UserId, domain, identity_source, organisation};
+use woad_identity::subscription::{ProvisionedUsers, Subscriptions};
+use woad_identity::{Caller, RealmId, SourceId, UserId, domain, identity_source, organisation};
 
 use super::parameters::ReportParameters;
-use super::table::{ReportColumns, ReportStep, user_cells, scan_listed_users, scan_records};
-use crate::error::{AuthorizationResult, AuthorizationError};
+use super::table::{ReportColumns, ReportStep, scan_listed_users, scan_records, user_cells};
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::time::format_timestamp;
 use crate::{find, review, role};
 use woad_identity::subscription::ledger_key;
 
 /// Starts the report of role assignments, including those that start later.
-pub(super) fn start_assignments(view: &View<'_>, realm: &RealmId, parameters: &ReportParameters) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+pub(super) fn start_assignments(
+    view: &View<'_>,
+    realm: &RealmId,
+    parameters: &ReportParameters,
+) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let only = parameters.get("role").map(role::parse_name).transpose()?;
     let application =
         parameters.get("application").map(|id| find::client(view, realm, id)).transpose()?.map(|client| client.key.1);
@@ -30,8 +34,12 @@ pub(super) fn start_assignments(view: &View<'_>, realm: &RealmId, parameters: &R
             return Ok(Vec::new());
         }
         let row = |name: String| {
-            let holder_cells = [role.to_string().into(), find::holder_kind(holder).into(), holder.to_string().into(), name.into()];
-            holder_cells.into_iter().chain([assignment.row.starts_ms, assignment.row.ends_ms].map(format_timestamp)).collect()
+            let holder_cells =
+                [role.to_string().into(), find::holder_kind(holder).into(), holder.to_string().into(), name.into()];
+            holder_cells
+                .into_iter()
+                .chain([assignment.row.starts_ms, assignment.row.ends_ms].map(format_timestamp))
+                .collect()
         };
         Ok(find::holder_name(view, &realm.key, holder)?.map(row).into_iter().collect())
     });
@@ -39,13 +47,21 @@ pub(super) fn start_assignments(view: &View<'_>, realm: &RealmId, parameters: &R
 }
 
 /// Starts the report of an access review's items and their answers.
-pub(super) fn start_review(view: &View<'_>, realm: &RealmId, parameters: &ReportParameters, caller: &Caller) -> AuthorizationResult<(ReportColumns, ReportStep)> {
-    let review_id = parameters.number("review")?.ok_or_else(|| AuthorizationError::invalid_field("review", "is required for this report"))?;
+pub(super) fn start_review(
+    view: &View<'_>,
+    realm: &RealmId,
+    parameters: &ReportParameters,
+    caller: &Caller,
+) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+    let review_id = parameters
+        .number("review")?
+        .ok_or_else(|| AuthorizationError::invalid_field("review", "is required for this report"))?;
     let campaign = review::load_for_reader(view, realm, review_id, caller)?;
     let mut items = scan_records::<ReviewItems>(campaign.key, |view, realm, item| {
         let (_, _, holder, role) = item.key;
-        let by =
-            find::id_from_bytes(&item.row.decided_by).map(|id| find::holder_name(view, &realm.key, RoleHolder::User(UserId(id)))).transpose()?;
+        let by = find::id_from_bytes(&item.row.decided_by)
+            .map(|id| find::holder_name(view, &realm.key, RoleHolder::User(UserId(id))))
+            .transpose()?;
         let holder_cells = [
             role.into(),
             find::holder_kind(holder).into(),
@@ -53,7 +69,10 @@ pub(super) fn start_review(view: &View<'_>, realm: &RealmId, parameters: &Report
             find::holder_name(view, &realm.key, holder)?.into(),
         ];
         Ok(vec![
-            holder_cells.into_iter().chain([item.row.decision.into(), by.flatten().into(), format_timestamp(item.row.at_ms)]).collect(),
+            holder_cells
+                .into_iter()
+                .chain([item.row.decision.into(), by.flatten().into(), format_timestamp(item.row.at_ms)])
+                .collect(),
         ])
     });
     let missing = (campaign.row.opened_ms == 0).then_some("the access review's list is not complete");
@@ -65,10 +84,15 @@ pub(super) fn start_review(view: &View<'_>, realm: &RealmId, parameters: &Report
 }
 
 /// Starts the report of the users that a SCIM target has rejected.
-pub(super) fn start_rejected_users(view: &View<'_>, realm: &RealmId, parameters: &ReportParameters) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+pub(super) fn start_rejected_users(
+    view: &View<'_>,
+    realm: &RealmId,
+    parameters: &ReportParameters,
+) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let id = parameters.required("receiver")?;
-    let subscription =
-        view.get::<Subscriptions>(&(realm.clone(), id.to_owned()))?.ok_or_else(|| AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)))?;
+    let subscription = view
+        .get::<Subscriptions>(&(realm.clone(), id.to_owned()))?
+        .ok_or_else(|| AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)))?;
     let step = scan_records::<ProvisionedUsers>((realm.clone(), ledger_key(&subscription)), |view, realm, sent| {
         if sent.row.rejection.is_empty() {
             return Ok(Vec::new());
@@ -80,20 +104,28 @@ pub(super) fn start_rejected_users(view: &View<'_>, realm: &RealmId, parameters:
 }
 
 /// Starts the report of the users who can sign in only through an organisation's identity source.
-pub(super) fn start_stranded(view: &View<'_>, realm: &RealmId, parameters: &ReportParameters) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+pub(super) fn start_stranded(
+    view: &View<'_>,
+    realm: &RealmId,
+    parameters: &ReportParameters,
+) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let group = find::group(view, realm, parameters.required("group")?)?;
-    let source =
-        SourceId::parse(&organisation::get(view, realm, group)?.ok_or(AuthorizationError::NotAnOrganisation)?.row.source).ok();
+    let source = SourceId::parse(
+        &organisation::get(view, realm, group)?.ok_or(AuthorizationError::NotAnOrganisation)?.row.source,
+    )
+    .ok();
     let step = scan_listed_users(
         move |view, realm, after, limit| {
             source.as_ref().map_or(Ok(Vec::new()), |id| domain::user::list_by_source(view, realm, id, after, limit))
         },
         |view, realm, user| {
             let id = user.key.1;
-            let has_password =
-                domain::user::has_password(view, &realm.key, id)? && identity_source::password_source(view, &user)?.is_none();
-            let has_passkey =
-                !access::authorize_read(view, &realm.key, &Caller::system(), Permission::ReadRealm)?.factors(id)?.passkeys.is_empty();
+            let has_password = domain::user::has_password(view, &realm.key, id)?
+                && identity_source::password_source(view, &user)?.is_none();
+            let has_passkey = !access::authorize_read(view, &realm.key, &Caller::system(), Permission::ReadRealm)?
+                .factors(id)?
+                .passkeys
+                .is_empty();
             let providers: BTreeSet<&str> = user.row.linked.iter().map(|account| account.issuer.as_str()).collect();
             let has_other_method =
                 has_password || has_passkey || !user.row.certificates.is_empty() || providers.len() > 1;

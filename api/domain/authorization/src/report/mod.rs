@@ -4,11 +4,11 @@
 //! not delay token requests. A table states whether it is complete.
 
 mod access;
+mod access_filter;
 mod dry_run;
 mod lists;
 mod parameters;
 mod past_access;
-mod access_filter;
 mod table;
 mod usage;
 mod weaknesses;
@@ -22,11 +22,11 @@ use woad_identity::{Caller, RealmId};
 
 pub use dry_run::{PolicySimulation, simulate_scope_policy};
 pub use parameters::ReportParameters;
-pub use table::{RunningReport, ReportTable};
+pub use table::{ReportTable, RunningReport};
 pub use weaknesses::WEAKNESSES;
 
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
-use crate::error::{AuthorizationResult, AuthorizationError};
 
 /// The name of each report, with its parameters other than `after`.
 pub const REPORTS: [(&str, &[&str]); 10] = [
@@ -43,9 +43,17 @@ pub const REPORTS: [(&str, &[&str]); 10] = [
 ];
 
 /// Starts the report with this name.
-pub fn start(view: &View<'_>, realm: &RealmId, name: &str, parameters: &ReportParameters, caller: &Caller) -> AuthorizationResult<RunningReport> {
-    let (name, known) =
-        REPORTS.into_iter().find(|(known, _)| *known == name).ok_or_else(|| AuthorizationError::ReportNotFound(find::truncate_for_error(name)))?;
+pub fn start(
+    view: &View<'_>,
+    realm: &RealmId,
+    name: &str,
+    parameters: &ReportParameters,
+    caller: &Caller,
+) -> AuthorizationResult<RunningReport> {
+    let (name, known) = REPORTS
+        .into_iter()
+        .find(|(known, _)| *known == name)
+        .ok_or_else(|| AuthorizationError::ReportNotFound(find::truncate_for_error(name)))?;
     // Group managers can see the access review of their group.
     let permission = match name {
         "review" => Permission::ReadGroups,

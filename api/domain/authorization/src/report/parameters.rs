@@ -2,8 +2,8 @@
 
 use std::str::FromStr;
 
-use crate::find;
 use crate::error::AuthorizationError;
+use crate::find;
 
 /// The parameter values of a report, by name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -31,7 +31,9 @@ impl ReportParameters {
 
     pub(super) fn number<T: FromStr>(&self, name: &'static str) -> Result<Option<T>, AuthorizationError> {
         self.get(name)
-            .map(|text| text.trim().parse().map_err(|_| AuthorizationError::invalid_field(name, "must be a whole number")))
+            .map(|text| {
+                text.trim().parse().map_err(|_| AuthorizationError::invalid_field(name, "must be a whole number"))
+            })
             .transpose()
     }
 
@@ -39,9 +41,10 @@ impl ReportParameters {
     /// filtered one.
     pub(super) fn reject_unknown(&self, known: &[&str]) -> Result<(), AuthorizationError> {
         match self.0.iter().find(|(name, _)| name != "after" && !known.contains(&name.as_str())) {
-            Some((name, _)) => {
-                Err(AuthorizationError::invalid_field("parameter", format!("this report has no parameter {}", find::truncate_for_error(name))))
-            }
+            Some((name, _)) => Err(AuthorizationError::invalid_field(
+                "parameter",
+                format!("this report has no parameter {}", find::truncate_for_error(name)),
+            )),
             None => Ok(()),
         }
     }

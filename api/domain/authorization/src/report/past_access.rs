@@ -11,7 +11,7 @@ use woad_identity::group::{MAX_DEPTH, MembershipPeriod};
 use woad_identity::role::RoleHolder;
 use woad_identity::{GroupId, RealmId, UserId};
 
-use super::access_filter::{AccessFilter, AccessEntry};
+use super::access_filter::{AccessEntry, AccessFilter};
 use super::table::{ReportRow, ReportStep, ReportTable};
 use crate::find;
 
@@ -51,7 +51,8 @@ impl ReplayedState {
     }
 
     fn full_name(&self, group: GroupId) -> String {
-        let names = self.with_ancestors(group).into_iter().rev().filter_map(|id| Some(self.groups.get(&id)?.0.as_str()));
+        let names =
+            self.with_ancestors(group).into_iter().rev().filter_map(|id| Some(self.groups.get(&id)?.0.as_str()));
         names.collect::<Vec<_>>().join("/")
     }
 
@@ -96,7 +97,9 @@ impl ReplayedState {
         );
         // A change that a restore has repeated is identified by its `kind`.
         let event_name = if body.what == "restore.repeat" { text("kind")? } else { &body.what };
-        let holder = || if event_name.starts_with("group") { group().map(RoleHolder::Group) } else { user().map(RoleHolder::User) };
+        let holder = || {
+            if event_name.starts_with("group") { group().map(RoleHolder::Group) } else { user().map(RoleHolder::User) }
+        };
         match event_name {
             "user.create" => {
                 self.users.insert(user()?, body.changes.get("active") != Some(&Value::Bool(false)));
@@ -116,7 +119,9 @@ impl ReplayedState {
                 let deleted = group()?;
                 self.groups.remove(&deleted);
                 self.assignments.remove(&RoleHolder::Group(deleted));
-                self.memberships.values_mut().for_each(|user_memberships| user_memberships.retain(|id, _| *id != deleted));
+                self.memberships
+                    .values_mut()
+                    .for_each(|user_memberships| user_memberships.retain(|id, _| *id != deleted));
             }
             "group.add_member" => self.add_member(member()?, group()?, validity, at),
             "group.remove_member" | "member" => {
@@ -159,12 +164,20 @@ impl ReplayedState {
         let (user_memberships, mut all) = (self.memberships.get(&user).cloned().unwrap_or_default(), Vec::new());
         let is_in = |group: &GroupId| user_memberships.get(group).is_some_and(|validity| is_active_at(*validity, at));
         let mut holders = vec![(RoleHolder::User(user), None, 0)];
-        for (group, validity) in user_memberships.iter().filter(|(group, _)| self.with_ancestors(**group).iter().all(is_in)) {
+        for (group, validity) in
+            user_memberships.iter().filter(|(group, _)| self.with_ancestors(**group).iter().all(is_in))
+        {
             holders.push((RoleHolder::Group(*group), Some(self.full_name(*group)), validity.ends_ms));
-            all.extend(filter.matches_group(*group).then(|| AccessEntry::direct("group", self.full_name(*group), validity.ends_ms)));
+            all.extend(
+                filter
+                    .matches_group(*group)
+                    .then(|| AccessEntry::direct("group", self.full_name(*group), validity.ends_ms)),
+            );
         }
         for (holder, by_group, member_until) in holders {
-            for (assigned, validity) in self.assignments.get(&holder).into_iter().flatten().filter(|(_, validity)| is_active_at(**validity, at)) {
+            for (assigned, validity) in
+                self.assignments.get(&holder).into_iter().flatten().filter(|(_, validity)| is_active_at(**validity, at))
+            {
                 for role in self.expand_role(assigned).into_iter().filter(|role| filter.matches_role(role)) {
                     let (by_group, through) = (by_group.clone(), (role != *assigned).then(|| assigned.to_string()));
                     all.push(AccessEntry {
@@ -209,7 +222,13 @@ impl ReplayedState {
 
     /// Builds the rows for the next batch of users and removes those users from the state. The rows use current user
     /// names.
-    fn take_rows(&mut self, view: &View<'_>, realm: &RealmId, filter: &AccessFilter, at: u64) -> Result<Vec<ReportRow>, AbortError> {
+    fn take_rows(
+        &mut self,
+        view: &View<'_>,
+        realm: &RealmId,
+        filter: &AccessFilter,
+        at: u64,
+    ) -> Result<Vec<ReportRow>, AbortError> {
         if let AccessFilter::User(only) = filter {
             self.users.retain(|user, _| user == only);
         }
@@ -218,7 +237,9 @@ impl ReplayedState {
             let Some((user, active)) = self.users.pop_first() else { break };
             let name = find::holder_name(view, realm, RoleHolder::User(user))?;
             rows.extend(
-                self.list_accesses(user, filter, at).into_iter().map(|access| access.into_row(user, name.as_deref(), active)),
+                self.list_accesses(user, filter, at)
+                    .into_iter()
+                    .map(|access| access.into_row(user, name.as_deref(), active)),
             );
         }
         Ok(rows)

@@ -11,7 +11,7 @@ use woad_identity::realm::{self, Realms};
 use woad_identity::user::Users;
 use woad_identity::{Caller, RealmId, UserId, domain};
 
-use crate::error::{AuthorizationResult, AuthorizationError};
+use crate::error::{AuthorizationError, AuthorizationResult};
 
 /// The number of records that one step examines, which takes about a millisecond.
 const RECORDS_PER_STEP: usize = 25;
@@ -21,7 +21,8 @@ pub(super) type ReportRow = Vec<Value>;
 /// The names of the columns.
 pub(super) type ReportColumns = &'static [&'static str];
 /// A function that adds the next rows to a table, and returns whether more remain.
-pub(super) type ReportStep = Box<dyn FnMut(&View<'_>, &StoredRecord<Realms>, &mut ReportTable) -> AuthorizationResult<bool> + Send>;
+pub(super) type ReportStep =
+    Box<dyn FnMut(&View<'_>, &StoredRecord<Realms>, &mut ReportTable) -> AuthorizationResult<bool> + Send>;
 
 /// The result of a report.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -59,7 +60,8 @@ impl RunningReport {
         step: ReportStep,
         after: Option<&str>,
     ) -> Self {
-        let table = ReportTable { columns, complete: false, next: after.map(str::to_owned), missing: None, rows: Vec::new() };
+        let table =
+            ReportTable { columns, complete: false, next: after.map(str::to_owned), missing: None, rows: Vec::new() };
         Self { table, step, authorization: (realm.clone(), caller.clone(), permission) }
     }
 
@@ -92,15 +94,21 @@ fn invalid_cursor() -> AuthorizationError {
 
 /// Returns a step that iterates over all users.
 pub(super) fn scan_users(
-    to_rows: impl Fn(&View<'_>, &StoredRecord<Realms>, StoredRecord<Users>) -> Result<Vec<ReportRow>, AbortError> + Send + 'static,
+    to_rows: impl Fn(&View<'_>, &StoredRecord<Realms>, StoredRecord<Users>) -> Result<Vec<ReportRow>, AbortError>
+    + Send
+    + 'static,
 ) -> ReportStep {
     scan_listed_users(domain::user::list, to_rows)
 }
 
 /// Returns a step that iterates over the users that `list` returns after an ID.
 pub(super) fn scan_listed_users(
-    list: impl Fn(&View<'_>, &RealmId, Option<UserId>, usize) -> Result<Vec<StoredRecord<Users>>, AbortError> + Send + 'static,
-    to_rows: impl Fn(&View<'_>, &StoredRecord<Realms>, StoredRecord<Users>) -> Result<Vec<ReportRow>, AbortError> + Send + 'static,
+    list: impl Fn(&View<'_>, &RealmId, Option<UserId>, usize) -> Result<Vec<StoredRecord<Users>>, AbortError>
+    + Send
+    + 'static,
+    to_rows: impl Fn(&View<'_>, &StoredRecord<Realms>, StoredRecord<Users>) -> Result<Vec<ReportRow>, AbortError>
+    + Send
+    + 'static,
 ) -> ReportStep {
     Box::new(move |view, realm, table| {
         let after = table.next.as_deref().map(UserId::parse).transpose().map_err(|_| invalid_cursor())?;
@@ -117,14 +125,17 @@ pub(super) fn scan_listed_users(
 /// Returns a step that iterates over the records of a table whose keys begin with `prefix`.
 pub(super) fn scan_records<T: Records + 'static>(
     prefix: impl Key + Send + 'static,
-    to_rows: impl Fn(&View<'_>, &StoredRecord<Realms>, StoredRecord<T>) -> Result<Vec<ReportRow>, AbortError> + Send + 'static,
+    to_rows: impl Fn(&View<'_>, &StoredRecord<Realms>, StoredRecord<T>) -> Result<Vec<ReportRow>, AbortError>
+    + Send
+    + 'static,
 ) -> ReportStep {
     Box::new(move |view, realm, table| {
         let parse_cursor = |text: &str| {
             let bytes = BASE64_URL_SAFE_NO_PAD.decode(text).ok().filter(|bytes| bytes.starts_with(&prefix.to_bytes()));
             bytes.and_then(|bytes| T::Key::from_bytes(&bytes).ok()).ok_or_else(invalid_cursor)
         };
-        let records = view.scan::<T>(&prefix, table.next.as_deref().map(parse_cursor).transpose()?.as_ref(), RECORDS_PER_STEP)?;
+        let records =
+            view.scan::<T>(&prefix, table.next.as_deref().map(parse_cursor).transpose()?.as_ref(), RECORDS_PER_STEP)?;
         let has_more = records.len() == RECORDS_PER_STEP;
         table.next = records.last().map(|last| BASE64_URL_SAFE_NO_PAD.encode(last.key.to_bytes()));
         for record in records {

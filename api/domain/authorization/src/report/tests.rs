@@ -8,11 +8,11 @@ use woad_identity::policy::{self, PolicyFields, PolicyRule};
 use woad_identity::role::RoleHolder::{Group, User};
 use woad_identity::step::TransactionStep as _;
 use woad_identity::user::{self, Attribute, Provenance};
-use woad_identity::{stats, realm};
+use woad_identity::{realm, stats};
 
 use super::*;
 use crate::role;
-use crate::testing::{BEN, DENIED, HOUR_MS, MIRA, Fixture, cells, gid, hour, role_name, assert_rejected, root, vo};
+use crate::testing::{BEN, DENIED, Fixture, HOUR_MS, MIRA, assert_rejected, cells, gid, hour, role_name, root, vo};
 
 #[test]
 fn report_is_complete_or_has_a_cursor() {
@@ -25,8 +25,10 @@ fn report_is_complete_or_has_a_cursor() {
     }
     let (mut after, mut pages, mut names) = (String::new(), 0, std::collections::BTreeSet::new());
     loop {
-        let page =
-            fixture.run_report(fixture.begin_report("access", &[("role", "wiki/reader"), ("after", &after)], &root()).unwrap(), 50);
+        let page = fixture.run_report(
+            fixture.begin_report("access", &[("role", "wiki/reader"), ("after", &after)], &root()).unwrap(),
+            50,
+        );
         assert_eq!(page.complete, page.next.is_none());
         assert!(cells(&page, &["user_name"]).into_iter().all(|name| names.insert(name)));
         pages += 1;
@@ -35,7 +37,8 @@ fn report_is_complete_or_has_a_cursor() {
     }
     assert_eq!((pages, names.len()), (3, 120));
 
-    let mut cut = fixture.begin_report("access", &[("role", "wiki/reader"), ("at_ms", &hour(0).to_string())], &root()).unwrap();
+    let mut cut =
+        fixture.begin_report("access", &[("role", "wiki/reader"), ("at_ms", &hour(0).to_string())], &root()).unwrap();
     fixture.read(|view| cut.step(view, 50)).unwrap();
     let cut = cut.into_table();
     assert!(!cut.complete && cut.missing.is_some());
@@ -51,7 +54,7 @@ fn access_report_gives_reasons_and_requires_permission() {
     let reason = ["user_name", "access", "by_group", "through"];
     assert_eq!(cells(&fixture.report("access", &[("application", "wiki")]), &reason), ["mira wiki/reader cms staff"]);
     assert_rejected(fixture.begin_report("access", &[("user", "ben")], &fixture.caller("mira")), DENIED);
-    assert_rejected(fixture.begin_report("weak", &[("user", "ben")], &root()), "none called user");
+    assert_rejected(fixture.begin_report("weak", &[("user", "ben")], &root()), "has no parameter user");
     assert_rejected(fixture.begin_report("access", &[("role", "wiki/raeder")], &root()), "no-such-role");
 }
 
@@ -59,18 +62,26 @@ fn access_report_gives_reasons_and_requires_permission() {
 fn dry_run_lists_exactly_the_users_whose_scopes_change() {
     let fixture = Fixture::new();
     let members = fixture.create_users(60);
-    for (user, provenance) in
-        [(members[3], Provenance::Administrator), (members[59], Provenance::Administrator), (BEN, Provenance::SelfService)]
-    {
+    for (user, provenance) in [
+        (members[3], Provenance::Administrator),
+        (members[59], Provenance::Administrator),
+        (BEN, Provenance::SelfService),
+    ] {
         let attribute = Attribute { name: "trained".into(), value: "yes".into(), ..Attribute::default() };
         fixture.run_operation(|tx| {
             user::set_attribute(tx, &realm::get(tx, &vo())?.unwrap(), user, &attribute, provenance, &root())
         });
     }
-    let deny =
-        PolicyFields { rule: PolicyRule::Deny, scopes: Some(vec!["compute.create".into()]), ..PolicyFields::permit_all() };
-    let permit =
-        PolicyFields { rule: PolicyRule::Permit, attribute: Some(PolicyFields::parse_attribute_condition("trained=yes")), ..deny.clone() };
+    let deny = PolicyFields {
+        rule: PolicyRule::Deny,
+        scopes: Some(vec!["compute.create".into()]),
+        ..PolicyFields::permit_all()
+    };
+    let permit = PolicyFields {
+        rule: PolicyRule::Permit,
+        attribute: Some(PolicyFields::parse_attribute_condition("trained=yes")),
+        ..deny.clone()
+    };
     let tried = |fields| {
         fixture.run_report(
             fixture.read(|view| simulate_scope_policy(view, &vo(), (None, Some(fields)), None, &root())).unwrap(),
@@ -161,13 +172,17 @@ fn try_change(fixture: &Fixture, now: u64, (operation, one, other, hours): (u8, 
         (MembershipPeriod { starts_ms, ends_ms }, if operation % 2 == 0 { User(user) } else { Group(gid(one + 1)) });
     let _ = match operation {
         0..=2 => fixture.run(|tx| {
-            group::add_member(tx, &vo(), user, group, Some(validity), Provenance::Administrator, &root()).into_result().map(drop)
+            group::add_member(tx, &vo(), user, group, Some(validity), Provenance::Administrator, &root())
+                .into_result()
+                .map(drop)
         }),
         3 => fixture.run(|tx| group::remove_member(tx, &vo(), user, group, &root()).into_result()),
         4..=7 => fixture.run(|tx| role::grant(tx, &vo(), (&role, holder), validity, &root()).map(drop)),
         8 | 9 => fixture.run(|tx| role::revoke(tx, &vo(), (&role, holder), &root())),
         10 => fixture.run(|tx| role::delete(tx, &vo(), &role, &root())),
-        11 | 12 => fixture.define_role_as(ROLES[usize::from(other)], &ROLES[..usize::from(one.min(other))], false, &root()),
+        11 | 12 => {
+            fixture.define_role_as(ROLES[usize::from(other)], &ROLES[..usize::from(one.min(other))], false, &root())
+        }
         13 => fixture.run(|tx| {
             group::set_parent(tx, &vo(), group, (one != other).then(|| gid(one + 1)), &root()).into_result().map(drop)
         }),

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{Read as _, View};
 use woad_identity::client::{self, Clients};
-use woad_identity::stats::{self, ClientStats, DailyStats};
 use woad_identity::last_use::{self, TimestampKey};
+use woad_identity::stats::{self, ClientStats, DailyStats};
 use woad_identity::{ClientId, domain};
 
 use super::parameters::ReportParameters;
-use super::table::{ReportColumns, ReportStep, user_cells, scan_users, scan_records};
-use crate::error::{AuthorizationResult, AuthorizationError};
+use super::table::{ReportColumns, ReportStep, scan_records, scan_users, user_cells};
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::time::{DAY_MS, format_day, format_timestamp};
 
 /// The number of days for which statistics are kept.
@@ -28,19 +28,27 @@ fn parse_days(parameters: &ReportParameters, default: u32, max: u32) -> Result<u
 }
 
 /// Returns the day numbers of the requested period, which ends today.
-fn parse_period(view: &View<'_>, parameters: &ReportParameters) -> Result<std::ops::RangeInclusive<u32>, AuthorizationError> {
+fn parse_period(
+    view: &View<'_>,
+    parameters: &ReportParameters,
+) -> Result<std::ops::RangeInclusive<u32>, AuthorizationError> {
     let today = stats::day_number(view.now());
     Ok((today + 1).saturating_sub(parse_days(parameters, 30, MAX_DAYS)?)..=today)
 }
 
 /// Starts the report of signed-in users, sign-ins and tokens per day.
-pub(super) fn start_daily_usage(view: &View<'_>, parameters: &ReportParameters) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+pub(super) fn start_daily_usage(
+    view: &View<'_>,
+    parameters: &ReportParameters,
+) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let mut period = parse_period(view, parameters)?;
     let step: ReportStep = Box::new(move |view, realm, table| {
         table.next = None;
         for number in period.by_ref().take(50) {
             let nodes = view.scan::<DailyStats>(&(realm.key.clone(), number), None, usize::MAX)?;
-            let sum = |field: fn(&stats::DailyStatsRecord) -> u64| nodes.iter().map(|node| field(&node.row)).sum::<u64>().into();
+            let sum = |field: fn(&stats::DailyStatsRecord) -> u64| {
+                nodes.iter().map(|node| field(&node.row)).sum::<u64>().into()
+            };
             table.rows.push(vec![
                 format_day(number),
                 sum(|row| row.users.iter().sum()),
@@ -54,13 +62,19 @@ pub(super) fn start_daily_usage(view: &View<'_>, parameters: &ReportParameters) 
 }
 
 /// Starts the report of tokens per client, busiest client first.
-pub(super) fn start_tokens(view: &View<'_>, parameters: &ReportParameters) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+pub(super) fn start_tokens(
+    view: &View<'_>,
+    parameters: &ReportParameters,
+) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let first = *parse_period(view, parameters)?.start();
     let (mut after, mut sums) = ((first, String::new()), BTreeMap::<String, (u64, u32)>::new());
     let step: ReportStep = Box::new(move |view, realm, table| {
         table.next = None;
-        let page =
-            view.scan::<ClientStats>(&realm.key, Some(&(realm.key.clone(), after.0, after.1.clone())), RECORDS_PER_STEP)?;
+        let page = view.scan::<ClientStats>(
+            &realm.key,
+            Some(&(realm.key.clone(), after.0, after.1.clone())),
+            RECORDS_PER_STEP,
+        )?;
         for stats in &page {
             let sum = sums.entry(stats.key.2.clone()).or_default();
             *sum = (sum.0 + stats.row.tokens, stats.key.1);
@@ -86,7 +100,10 @@ fn unused_since(view: &View<'_>, parameters: &ReportParameters) -> Result<u64, A
 }
 
 /// Starts the report of active accounts that have neither signed in nor received a token for the given number of days.
-pub(super) fn start_unused_accounts(view: &View<'_>, parameters: &ReportParameters) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+pub(super) fn start_unused_accounts(
+    view: &View<'_>,
+    parameters: &ReportParameters,
+) -> AuthorizationResult<(ReportColumns, ReportStep)> {
     let since = unused_since(view, parameters)?;
     let step = scan_users(move |view, realm, user| {
         let uses = [
@@ -114,7 +131,14 @@ pub(super) fn start_unused_clients(
         let (id, row) = (client.key.1.to_string(), client.row);
         let is_unused = row.active && row.last_used_ms.max(row.created_ms) < since;
         Ok(is_unused
-            .then(|| vec![id.into(), row.client_name.into(), format_timestamp(row.created_ms), format_timestamp(row.last_used_ms)])
+            .then(|| {
+                vec![
+                    id.into(),
+                    row.client_name.into(),
+                    format_timestamp(row.created_ms),
+                    format_timestamp(row.last_used_ms),
+                ]
+            })
             .into_iter()
             .collect())
     });

@@ -10,7 +10,7 @@ use woad_identity::scope::system::ScopePrivilege;
 use woad_identity::user::Users;
 use woad_identity::{RealmId, access, domain, identity_source};
 
-use super::table::{ReportColumns, ReportRow, ReportStep, scan_users, scan_records};
+use super::table::{ReportColumns, ReportRow, ReportStep, scan_records, scan_users};
 use crate::policy::list_ineffective_policies;
 use crate::time::DAY_MS;
 
@@ -89,8 +89,10 @@ pub const WEAKNESSES: [(&str, &str, &str); 15] = [
 
 fn finding_rows(id: Option<&str>, name: &str, found: &[(&str, bool)]) -> Vec<ReportRow> {
     let weak = WEAKNESSES.iter().filter(|(code, ..)| found.contains(&(code, true)));
-    weak.map(|(code, finding, remedy)| vec![id.into(), name.into(), (*code).into(), (*finding).into(), (*remedy).into()])
-        .collect()
+    weak.map(|(code, finding, remedy)| {
+        vec![id.into(), name.into(), (*code).into(), (*finding).into(), (*remedy).into()]
+    })
+    .collect()
 }
 
 /// Returns whether authorization codes sent to this URI would cross a network unencrypted.
@@ -108,12 +110,17 @@ fn is_plain_http(uri: &str) -> bool {
 fn check_client(client: &Client, realm: &Realm, now: Timestamp) -> Result<[(&'static str, bool); 6], AbortError> {
     let has_secret = client.auth_method()?.needs_secret() && client.saml.is_none();
     let client_lifetime = client.access_token_validity_seconds;
-    let lifetime = if client_lifetime == 0 { realm.access_token_seconds } else { client_lifetime }.min(realm.max_access_token_seconds);
-    let is_privileged = client.scope.split_whitespace().any(|scope| ScopePrivilege::from_scope(scope) == ScopePrivilege::RealmWrite);
+    let lifetime = if client_lifetime == 0 { realm.access_token_seconds } else { client_lifetime }
+        .min(realm.max_access_token_seconds);
+    let is_privileged =
+        client.scope.split_whitespace().any(|scope| ScopePrivilege::from_scope(scope) == ScopePrivilege::RealmWrite);
     Ok([
         ("password-grant", client.allows_grant(GrantType::Password)),
         // Public clients always require PKCE.
-        ("no-pkce", has_secret && client.allows_grant(GrantType::AuthorizationCode) && client.code_challenge_method == 0),
+        (
+            "no-pkce",
+            has_secret && client.allows_grant(GrantType::AuthorizationCode) && client.code_challenge_method == 0,
+        ),
         ("plain-http", client.redirect_uris.iter().any(|uri| is_plain_http(uri))),
         ("long-tokens", lifetime > LONG_TOKEN_SECONDS),
         ("old-secret", has_secret && client.secrets.iter().any(|secret| secret.created_ms + OLD_SECRET_MS < now.0)),
@@ -122,7 +129,10 @@ fn check_client(client: &Client, realm: &Realm, now: Timestamp) -> Result<[(&'st
 }
 
 /// Returns whether a client that users control gets a scope for itself that their policies and status do not limit.
-fn is_exempt_from_owners(view: &View<'_>, StoredRecord { key, row, .. }: &StoredRecord<Clients>) -> Result<bool, AbortError> {
+fn is_exempt_from_owners(
+    view: &View<'_>,
+    StoredRecord { key, row, .. }: &StoredRecord<Clients>,
+) -> Result<bool, AbortError> {
     Ok(row.can_act_for_itself()
         && !row.scopes_by_origin()?.1.is_empty()
         && (row.dynamically_registered || domain::client::has_owners(view, &key.0, &key.1)?))
@@ -137,7 +147,11 @@ fn realm_rows(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<Repor
         all.extend(finding_rows(None, &format!("scope policy {}", policy.key.1), &found));
     }
     for reference in domain::references::list_unresolved(view, &realm.key)? {
-        all.extend(finding_rows(None, &format!("{reference}: {}", reference.target), &[("unresolved-reference", true)]));
+        all.extend(finding_rows(
+            None,
+            &format!("{reference}: {}", reference.target),
+            &[("unresolved-reference", true)],
+        ));
     }
     Ok(all)
 }
@@ -155,14 +169,21 @@ fn client_rows(view: &View<'_>, realm: &Realm, client: &StoredRecord<Clients>) -
     let id = client.key.1.as_str();
     let mut all = finding_rows(Some(id), &client.row.client_name, &found);
     let is_unresolved = has_unknown_role_audience(view, &client.key.0, &client.row.role_audiences)?;
-    all.extend(finding_rows(Some(id), &format!("client {id} (role_audiences)"), &[("unresolved-reference", is_unresolved)]));
+    all.extend(finding_rows(
+        Some(id),
+        &format!("client {id} (role_audiences)"),
+        &[("unresolved-reference", is_unresolved)],
+    ));
     for defect in list_ineffective_policies(view, client)? {
         all.extend(finding_rows(Some(id), &defect, &[("ineffective-policy", true)]));
     }
     Ok(all)
 }
 
-fn user_rows(view: &View<'_>, StoredRecord { key: (realm, id), row, .. }: &StoredRecord<Users>) -> Result<Vec<ReportRow>, AbortError> {
+fn user_rows(
+    view: &View<'_>,
+    StoredRecord { key: (realm, id), row, .. }: &StoredRecord<Users>,
+) -> Result<Vec<ReportRow>, AbortError> {
     let Some(source) = row.source_id()? else { return Ok(Vec::new()) };
     let is_weak = domain::user::has_password(view, realm, *id)?
         && identity_source::get(view, realm, &source)?.is_some_and(|source| source.row.forbids_local_passwords());

@@ -1,6 +1,6 @@
 //! Creates and lists access reviews.
 
-use raft_store_core::{EvaluatedTx, ClusterLevel, Read, StoredRecord, Tx, View};
+use raft_store_core::{ClusterLevel, EvaluatedTx, Read, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -8,8 +8,8 @@ use woad_identity::access::{self, Permission};
 use woad_identity::review::{AccessReview, AccessReviews};
 use woad_identity::{Caller, GroupId, RealmId, domain, text};
 
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
-use crate::error::{AuthorizationResult, AuthorizationError};
 use crate::time::DAY_MS;
 
 const MAX_REVIEWS: usize = 1_000;
@@ -41,7 +41,12 @@ pub(super) fn reviewed_group(review: &AccessReview) -> Option<GroupId> {
 }
 
 /// Creates an access review and returns its ID.
-pub fn create(tx: &mut Tx<'_>, realm: &RealmId, new: &CreateAccessReviewRequest, caller: &Caller) -> AuthorizationResult<u64> {
+pub fn create(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    new: &CreateAccessReviewRequest,
+    caller: &Caller,
+) -> AuthorizationResult<u64> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     let (name, now) = (text::trim(&new.name).to_owned(), tx.now().0);
     text::validate(&name, 1, MAX_NAME).map_err(|error| AuthorizationError::invalid_field("name", error))?;
@@ -54,7 +59,11 @@ pub fn create(tx: &mut Tx<'_>, realm: &RealmId, new: &CreateAccessReviewRequest,
     }
     let (application, group) = match (&new.application, &new.group) {
         (Some(_), Some(_)) => {
-            return AuthorizationError::invalid_field("group", "an access review covers either an application or a group").into_result();
+            return AuthorizationError::invalid_field(
+                "group",
+                "an access review covers either an application or a group",
+            )
+            .into_result();
         }
         (Some(id), None) => (find::client(tx, realm, id)?.key.1.to_string(), Vec::new()),
         (None, Some(name)) => (String::new(), find::group(tx, realm, name)?.0.to_vec()),
@@ -84,7 +93,12 @@ pub fn create(tx: &mut Tx<'_>, realm: &RealmId, new: &CreateAccessReviewRequest,
 }
 
 /// Loads an access review, if the caller may read its subject.
-pub(crate) fn load_for_reader(read: &impl Read, realm: &RealmId, review_id: u64, caller: &Caller) -> AuthorizationResult<StoredRecord<AccessReviews>> {
+pub(crate) fn load_for_reader(
+    read: &impl Read,
+    realm: &RealmId,
+    review_id: u64,
+    caller: &Caller,
+) -> AuthorizationResult<StoredRecord<AccessReviews>> {
     find::authorize(read, realm, caller, Permission::ReadGroups)?;
     let review = read.get::<AccessReviews>(&(realm.clone(), review_id))?.ok_or(AuthorizationError::ReviewNotFound)?;
     access::authorize(read, realm, caller, Permission::for_reading_review(reviewed_group(&review.row)))?;
@@ -129,9 +143,13 @@ pub struct AccessReviewView {
 /// Lists the access reviews that the caller may see, newest first.
 pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<AccessReviewView>> {
     access::authorize(view, realm, caller, Permission::ReadGroups)?;
-    let stored =
-        if view.level() < ClusterLevel::RELEASE_0_3 { Vec::new() } else { view.scan::<AccessReviews>(realm, None, MAX_REVIEWS)? };
-    let can_control = view.level() >= ClusterLevel::RELEASE_0_4 && find::has_permission(view, realm, caller, Permission::Administer)?;
+    let stored = if view.level() < ClusterLevel::RELEASE_0_3 {
+        Vec::new()
+    } else {
+        view.scan::<AccessReviews>(realm, None, MAX_REVIEWS)?
+    };
+    let can_control =
+        view.level() >= ClusterLevel::RELEASE_0_4 && find::has_permission(view, realm, caller, Permission::Administer)?;
     let mut all = Vec::new();
     for StoredRecord { key, row, .. } in stored.into_iter().rev() {
         if !find::has_permission(view, realm, caller, Permission::for_reading_review(reviewed_group(&row)))? {
@@ -149,7 +167,8 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationR
             .map(|id| domain::group::full_name(view, realm, id).map(|name| name.unwrap_or_else(|| id.to_string())));
         all.push(AccessReviewView {
             id: key.1,
-            answers: state == "open" && find::has_permission(view, realm, caller, Permission::for_answering_review(reviewed_group(&row)))?,
+            answers: state == "open"
+                && find::has_permission(view, realm, caller, Permission::for_answering_review(reviewed_group(&row)))?,
             can_control: can_control && state != "closed" && state != "cancelled",
             held: row.held,
             held_users: if row.held == 0 { 0 } else { row.held_users },

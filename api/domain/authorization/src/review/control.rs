@@ -7,8 +7,8 @@ use woad_identity::review::{AccessReview, AccessReviews};
 use woad_identity::{Caller, RealmId, domain};
 
 use super::campaign::MAX_DAYS;
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
-use crate::error::{AuthorizationResult, AuthorizationError};
 use crate::time::DAY_MS;
 
 /// Changes an access review that is not closed, as an administrator. `edit` returns the details of the audit event.
@@ -33,17 +33,27 @@ fn update_review(
 }
 
 /// Gives an access review a later end. A held review accepts answers again, and an earlier approval no longer applies.
-pub fn extend(tx: &mut Tx<'_>, realm: &RealmId, review_id: u64, ends_ms: u64, caller: &Caller) -> AuthorizationResult<()> {
+pub fn extend(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    review_id: u64,
+    ends_ms: u64,
+    caller: &Caller,
+) -> AuthorizationResult<()> {
     let now = tx.now().0;
     update_review(tx, (realm, review_id), ("review.extend", caller), |review| {
         if ends_ms <= now.max(review.ends_ms) {
-            return Err(AuthorizationError::invalid_field("ends_ms", "the new end must be in the future, and later than the present one"));
+            return Err(AuthorizationError::invalid_field(
+                "ends_ms",
+                "the new end must be in the future, and later than the present one",
+            ));
         }
         // The items would expire before the review ends.
         if ends_ms > (now + MAX_DAYS * DAY_MS).min(review.kept_until_ms.saturating_sub(DAY_MS)) {
-            let limit =
-                format!("an access review must end within the next {MAX_DAYS} days, and at most 399 days after its \
-                    original end");
+            let limit = format!(
+                "an access review must end within the next {MAX_DAYS} days, and at most 399 days after its \
+                    original end"
+            );
             return Err(AuthorizationError::invalid_field("ends_ms", limit));
         }
         (review.ends_ms, review.held, review.approved) = (ends_ms, 0, false);

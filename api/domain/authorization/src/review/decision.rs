@@ -9,15 +9,20 @@ use woad_identity::role::RoleHolder;
 use woad_identity::step::OperationError;
 use woad_identity::{Caller, RealmId, domain};
 
-use super::campaign::{reviewed_group, load_for_reader};
-use crate::error::{AuthorizationResult, AuthorizationError};
+use super::campaign::{load_for_reader, reviewed_group};
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::role;
 
 const KEPT: &str = "kept";
 pub(super) const WITHDRAWN: &str = "withdrawn";
 
 /// Revokes an access as the caller would manually. Succeeds if the access no longer exists.
-pub(super) fn revoke_access(tx: &mut Tx<'_>, review: &AccessReview, item: &StoredRecord<ReviewItems>, caller: &Caller) -> AuthorizationResult<()> {
+pub(super) fn revoke_access(
+    tx: &mut Tx<'_>,
+    review: &AccessReview,
+    item: &StoredRecord<ReviewItems>,
+    caller: &Caller,
+) -> AuthorizationResult<()> {
     let (realm, _, holder, name) = &item.key;
     match (reviewed_group(review), holder) {
         (Some(group), RoleHolder::User(user)) => {
@@ -34,11 +39,22 @@ pub(super) fn revoke_access(tx: &mut Tx<'_>, review: &AccessReview, item: &Store
 }
 
 /// Records the decision on an item.
-pub(super) fn record_decision(tx: &mut Tx<'_>, item: StoredRecord<ReviewItems>, decision: &str, caller: &Caller) -> AuthorizationResult<()> {
+pub(super) fn record_decision(
+    tx: &mut Tx<'_>,
+    item: StoredRecord<ReviewItems>,
+    decision: &str,
+    caller: &Caller,
+) -> AuthorizationResult<()> {
     let (realm, review_id, holder, role) = &item.key;
     let holder_key = if matches!(holder, RoleHolder::User(_)) { "user" } else { "group_id" };
     let changes = json!({ holder_key: holder.to_string(), "role": role, "answer": decision });
-    domain::record_event(tx, &domain::access_from_verified_secret(realm, caller), "review.answer", &review_id.to_string(), changes)?;
+    domain::record_event(
+        tx,
+        &domain::access_from_verified_secret(realm, caller),
+        "review.answer",
+        &review_id.to_string(),
+        changes,
+    )?;
     let reviewer = caller.user_id().map(|user| user.0.to_vec()).unwrap_or_default();
     let row = ReviewItem { decision: decision.to_owned(), decided_by: reviewer, at_ms: tx.now().0, ..item.row };
     // Cannot fail with `Taken`: the table has no unique index.
@@ -60,10 +76,15 @@ pub fn submit_decision(
     if review.opened_ms == 0 || review.closed_ms != 0 || review.ends_ms <= tx.now().0 {
         return AuthorizationError::ReviewNotOpen.into_result();
     }
-    let item = tx.get::<ReviewItems>(&(realm.clone(), review_id, holder, role.to_owned()))?.ok_or(AuthorizationError::ReviewNotFound)?;
+    let item = tx
+        .get::<ReviewItems>(&(realm.clone(), review_id, holder, role.to_owned()))?
+        .ok_or(AuthorizationError::ReviewNotFound)?;
     match (keep, item.row.decision.as_str()) {
         (true, KEPT) | (false, WITHDRAWN) => Ok(()),
-        (true, WITHDRAWN) => AuthorizationError::invalid_field("keep", "this access was already revoked: grant it again instead").into_result(),
+        (true, WITHDRAWN) => {
+            AuthorizationError::invalid_field("keep", "this access was already revoked: grant it again instead")
+                .into_result()
+        }
         (true, _) if !access::can_confirm_access(caller, holder) => AuthorizationError::ConfirmsOwnAccess.into_result(),
         (true, _) => record_decision(tx, item, KEPT, caller),
         (false, _) => {

@@ -1,15 +1,15 @@
 //! The steps of the access review job: building a review's list of items, and processing the review at its end.
 
-use raft_store_core::{AbortError, EvaluatedTx, ClusterLevel, Read as _, StoredRecord, Tx, TxDecision, View};
+use raft_store_core::{AbortError, ClusterLevel, EvaluatedTx, Read as _, StoredRecord, Tx, TxDecision, View};
 use serde_json::{Value, json};
-use woad_identity::app_role::{RoleAssignments, CatalogueCache, RoleName};
-use woad_identity::review::{AccessReview, ReviewItem, ReviewItems, AccessReviews};
+use woad_identity::app_role::{CatalogueCache, RoleAssignments, RoleName};
+use woad_identity::review::{AccessReview, AccessReviews, ReviewItem, ReviewItems};
 use woad_identity::role::RoleHolder;
 use woad_identity::step::OperationError;
 use woad_identity::{Caller, RealmId, domain, realm};
 
-use super::decision::{WITHDRAWN, record_decision, revoke_access};
 use super::campaign::{RETENTION_MS, reviewed_group};
+use super::decision::{WITHDRAWN, record_decision, revoke_access};
 use super::unanswered::UnansweredCount;
 
 /// The number of records that one step examines.
@@ -75,13 +75,17 @@ fn read_accesses(
     if let Some(group) = reviewed_group(&review.row) {
         let after = if let Some((RoleHolder::User(user), _)) = after { Some(*user) } else { None };
         let members = domain::group::list_members(view, realm, group, after, RECORDS_PER_STEP)?;
-        let found: Vec<ItemCursor> = members.iter().map(|membership| (RoleHolder::User(membership.key.1), String::new())).collect();
+        let found: Vec<ItemCursor> =
+            members.iter().map(|membership| (RoleHolder::User(membership.key.1), String::new())).collect();
         let next = found.last().filter(|_| found.len() == RECORDS_PER_STEP).cloned();
         return Ok((found, next));
     }
     let after = after.and_then(|(holder, role)| Some((realm.clone(), *holder, RoleName::parse(role).ok()?)));
-    let (page, mut catalogues, mut found) =
-        (view.scan::<RoleAssignments>(realm, after.as_ref(), RECORDS_PER_STEP)?, CatalogueCache::new(view, realm), Vec::new());
+    let (page, mut catalogues, mut found) = (
+        view.scan::<RoleAssignments>(realm, after.as_ref(), RECORDS_PER_STEP)?,
+        CatalogueCache::new(view, realm),
+        Vec::new(),
+    );
     for assignment in page.iter().filter(|assignment| assignment.key.2.application() == review.row.application) {
         if catalogues.find_live_role(&assignment.key.2, assignment.row.born)?.is_some() {
             found.push((assignment.key.1, assignment.key.2.to_string()));
@@ -90,7 +94,11 @@ fn read_accesses(
     Ok((found, page.last().filter(|_| page.len() == RECORDS_PER_STEP).map(|last| (last.key.1, last.key.2.to_string()))))
 }
 
-fn collect_items(tx: &mut Tx<'_>, review: StoredRecord<AccessReviews>, after: Option<&ItemCursor>) -> Result<Option<ItemCursor>, AbortError> {
+fn collect_items(
+    tx: &mut Tx<'_>,
+    review: StoredRecord<AccessReviews>,
+    after: Option<&ItemCursor>,
+) -> Result<Option<ItemCursor>, AbortError> {
     let (found, next) = read_accesses(EvaluatedTx::new(tx).before(), &review, after)?;
     // Neither can fail with `Taken`: the tables have no unique index.
     for (holder, role) in found {
@@ -104,7 +112,11 @@ fn collect_items(tx: &mut Tx<'_>, review: StoredRecord<AccessReviews>, after: Op
     Ok(next)
 }
 
-fn read_items(tx: &Tx<'_>, review: &StoredRecord<AccessReviews>, after: Option<&ItemCursor>) -> Result<Vec<StoredRecord<ReviewItems>>, AbortError> {
+fn read_items(
+    tx: &Tx<'_>,
+    review: &StoredRecord<AccessReviews>,
+    after: Option<&ItemCursor>,
+) -> Result<Vec<StoredRecord<ReviewItems>>, AbortError> {
     let after = after.map(|(holder, role)| (review.key.0.clone(), review.key.1, *holder, role.clone()));
     EvaluatedTx::new(tx).before().scan::<ReviewItems>(&review.key, after.as_ref(), RECORDS_PER_STEP)
 }
@@ -132,7 +144,11 @@ const fn expires_early(review: &AccessReview) -> bool {
 
 /// Renews the retention time of the next items of a cancelled review and, after the last item, that of the review
 /// itself.
-fn renew_retention(tx: &mut Tx<'_>, review: StoredRecord<AccessReviews>, after: Option<&ItemCursor>) -> Result<Option<ReviewPhase>, AbortError> {
+fn renew_retention(
+    tx: &mut Tx<'_>,
+    review: StoredRecord<AccessReviews>,
+    after: Option<&ItemCursor>,
+) -> Result<Option<ReviewPhase>, AbortError> {
     let (page, kept_until_ms) = (read_items(tx, &review, after)?, review.row.closed_ms + RETENTION_MS);
     retain_items(tx, &page, kept_until_ms)?;
     if let Some(last) = page.last().filter(|_| page.len() == RECORDS_PER_STEP) {
@@ -159,7 +175,8 @@ fn count_unanswered(
         return Ok(Some(ReviewPhase::Count(item_cursor(last), unanswered)));
     }
     // Below this cluster level, a node of the previous release may become the leader and would ignore the hold.
-    let can_be_held = revokes_unanswered(&review.row) && !review.row.approved && tx.level() >= ClusterLevel::RELEASE_0_4;
+    let can_be_held =
+        revokes_unanswered(&review.row) && !review.row.approved && tx.level() >= ClusterLevel::RELEASE_0_4;
     Ok(Some(if can_be_held { ReviewPhase::CountMembers(unanswered) } else { ReviewPhase::Revoke(None) }))
 }
 
@@ -181,9 +198,18 @@ fn count_members(
     }
     let changes =
         json!({ "unanswered": held, "users": held_users, "items": unanswered.items.total, "restored": row.restored });
-    domain::record_event(tx, &domain::access_from_verified_secret(&key.0, caller), "review.hold", &key.1.to_string(), changes)?;
+    domain::record_event(
+        tx,
+        &domain::access_from_verified_secret(&key.0, caller),
+        "review.hold",
+        &key.1.to_string(),
+        changes,
+    )?;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<AccessReviews>(key, AccessReview { held, held_users, kept_until_ms: row.ends_ms + RETENTION_MS, ..row })?;
+    let _ = tx.put::<AccessReviews>(
+        key,
+        AccessReview { held, held_users, kept_until_ms: row.ends_ms + RETENTION_MS, ..row },
+    )?;
     Ok(None)
 }
 
@@ -203,7 +229,8 @@ fn close(
         let page = read_items(tx, &review, after)?;
         // Revoke one item per step: leaving a group can mean leaving hundreds of subgroups.
         if let Some(item) = page.iter().find(|item| item.row.decision.is_empty()) {
-            let result = revoke_access(tx, &review.row, item, caller).and_then(|()| record_decision(tx, item.clone(), WITHDRAWN, caller));
+            let result = revoke_access(tx, &review.row, item, caller)
+                .and_then(|()| record_decision(tx, item.clone(), WITHDRAWN, caller));
             return match result {
                 // A membership that an identity source manages can't be revoked here, and stays unanswered.
                 Ok(()) | Err(OperationError::Rejected(_)) => Ok(Some(ReviewPhase::Revoke(Some(item_cursor(item))))),
@@ -218,7 +245,13 @@ fn close(
     let kept_until_ms = review.row.ends_ms + RETENTION_MS;
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<AccessReviews>(review.key, AccessReview { closed_ms, kept_until_ms, ..review.row })?;
-    domain::record_event(tx, &domain::access_from_verified_secret(&realm, caller), "review.close", &review_id.to_string(), Value::Null)?;
+    domain::record_event(
+        tx,
+        &domain::access_from_verified_secret(&realm, caller),
+        "review.close",
+        &review_id.to_string(),
+        Value::Null,
+    )?;
     Ok(None)
 }
 
@@ -240,7 +273,9 @@ pub fn run_step(
         (_, Some(ReviewPhase::Retain(after))) => renew_retention(tx, review, Some(after))?,
         _ if review.row.cancelled => renew_retention(tx, review, None)?,
         (true, Some(ReviewPhase::Revoke(after))) => close(tx, review, after.as_ref(), caller)?,
-        (true, Some(ReviewPhase::Count(after, unanswered))) => count_unanswered(tx, &review, (Some(after), unanswered.clone()))?,
+        (true, Some(ReviewPhase::Count(after, unanswered))) => {
+            count_unanswered(tx, &review, (Some(after), unanswered.clone()))?
+        }
         (true, Some(ReviewPhase::CountMembers(unanswered))) => count_members(tx, review, unanswered.clone(), caller)?,
         (true, _) => count_unanswered(tx, &review, (None, UnansweredCount::default()))?,
         (false, _) if review.row.opened_ms != 0 => None,

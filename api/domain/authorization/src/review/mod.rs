@@ -6,17 +6,17 @@
 //! lost answers, the review is held until an administrator approves, extends or cancels it. The `review` report shows
 //! the list with its answers.
 
-mod decision;
 mod campaign;
 mod control;
-mod unanswered;
+mod decision;
 mod job;
+mod unanswered;
 
 #[cfg(test)]
 mod tests;
 
-pub use decision::submit_decision;
 pub(crate) use campaign::load_for_reader;
-pub use campaign::{CreateAccessReviewRequest, AccessReviewView, create, list};
+pub use campaign::{AccessReviewView, CreateAccessReviewRequest, create, list};
 pub use control::{approve, cancel, extend};
+pub use decision::submit_decision;
 pub use job::{DueReviews, ReviewProgress, find_due, run_step};

@@ -5,19 +5,25 @@ use std::time::Duration;
 use RoleHolder::User;
 use raft_store_core::apply::ApplyPosition;
 use raft_store_core::memory::PlainSealer;
-use raft_store_core::{Batch, Kv as _, ClusterLevel, Timestamp, Tx, View};
-use woad_identity::review::{ReviewItems, AccessReviews};
+use raft_store_core::{Batch, ClusterLevel, Kv as _, Timestamp, Tx, View};
+use woad_identity::review::{AccessReviews, ReviewItems};
 use woad_identity::role::RoleHolder;
 use woad_identity::{Caller, UserId, domain, group};
 
 use super::*;
-use crate::testing::{ADA, BEN, DENIED, MIRA, Fixture, cells, gid, hour, assert_rejected, root, vo};
+use crate::testing::{ADA, BEN, DENIED, Fixture, MIRA, assert_rejected, cells, gid, hour, root, vo};
 use crate::time::DAY_MS;
 
 impl Fixture {
     fn create_review(&self, application: Option<&str>, group: Option<&str>) {
         let (application, group) = (application.map(str::to_owned), group.map(str::to_owned));
-        let new = CreateAccessReviewRequest { name: "2027".into(), application, group, ends_ms: hour(1), withdraw_unanswered: true };
+        let new = CreateAccessReviewRequest {
+            name: "2027".into(),
+            application,
+            group,
+            ends_ms: hour(1),
+            withdraw_unanswered: true,
+        };
         assert_eq!(self.run(|tx| create(tx, &vo(), &new, &root())), Ok(1));
     }
 
@@ -25,7 +31,9 @@ impl Fixture {
     fn run_review_job(&self) {
         for key in self.memory.with_view(find_due).unwrap().due {
             let mut progress = None;
-            while let Some(next) = self.memory.run(|tx| run_step(tx, &key, progress.as_ref(), &Caller::job("reviews"))).unwrap() {
+            while let Some(next) =
+                self.memory.run(|tx| run_step(tx, &key, progress.as_ref(), &Caller::job("reviews"))).unwrap()
+            {
                 progress = Some(next);
             }
         }
@@ -166,7 +174,8 @@ fn one_unanswered_role_of_a_group_with_more_than_ten_members_holds_a_review() {
 fn held_review_counts_each_affected_user_once() {
     let fixture = Fixture::new();
     // More members than one step reads.
-    let (groups, members) = ([fixture.create_group(1, "cms", None), fixture.create_group(2, "atlas", None)], fixture.create_users(201));
+    let (groups, members) =
+        ([fixture.create_group(1, "cms", None), fixture.create_group(2, "atlas", None)], fixture.create_users(201));
     for member in &members {
         fixture.join(*member, groups[0]);
     }
@@ -207,7 +216,8 @@ fn review_that_is_still_revoking_can_be_cancelled() {
     fixture.advance_time(Duration::from_secs(3600));
     let mut progress = None;
     while fixture.member_count() == 3 {
-        progress = fixture.memory.run(|tx| run_step(tx, &(vo(), 1), progress.as_ref(), &Caller::job("reviews"))).unwrap();
+        progress =
+            fixture.memory.run(|tx| run_step(tx, &(vo(), 1), progress.as_ref(), &Caller::job("reviews"))).unwrap();
     }
     let review = fixture.read(|view| list(view, &vo(), &root())).unwrap().remove(0);
     assert_eq!((review.state, review.can_control), ("closing", true));
@@ -234,13 +244,17 @@ fn review_from_before_a_restore_revokes_nothing_until_it_is_approved() {
 #[test]
 fn no_new_field_is_written_before_the_upgrade_is_finalised() {
     let (fixture, _) = Fixture::with_members(11);
-    let (before, kv) =
-        (ApplyPosition { level: ClusterLevel::RELEASE_0_3, applied: fixture.revision(), ..ApplyPosition::default() }, fixture.memory.kv());
+    let (before, kv) = (
+        ApplyPosition { level: ClusterLevel::RELEASE_0_3, applied: fixture.revision(), ..ApplyPosition::default() },
+        fixture.memory.kv(),
+    );
     kv.write(Batch { writes: vec![before.to_write_op()] }).unwrap();
     let state = kv.snapshot();
     let mut tx = Tx::new(View::open(&state, &PlainSealer, Timestamp(hour(1))).unwrap());
     let cancelled = cancel(&mut tx, &vo(), 1, &root());
-    assert!(matches!(cancelled, Err(woad_identity::step::OperationError::Rejected(reason)) if reason.code == "upgrade-not-finalised"));
+    assert!(
+        matches!(cancelled, Err(woad_identity::step::OperationError::Rejected(reason)) if reason.code == "upgrade-not-finalised")
+    );
     assert!(run_step(&mut tx, &(vo(), 1), None, &root()).unwrap().into_inner().is_some(), "it goes on to withdraw");
     assert!(!tx.has_written());
 }

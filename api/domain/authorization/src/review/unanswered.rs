@@ -75,7 +75,10 @@ mod tests {
             for (user, role) in (0..users).flat_map(|user| (0..30).map(move |role| (user, role))) {
                 let key = (vo(), 1, RoleHolder::User(UserId([user; 16])), role.to_string());
                 let response = if role == 0 { "" } else { "confirmed" }.to_owned();
-                count.add(&StoredRecord::<ReviewItems>::uncommitted(key, ReviewItem { decision: response, ..ReviewItem::default() }));
+                count.add(&StoredRecord::<ReviewItems>::uncommitted(
+                    key,
+                    ReviewItem { decision: response, ..ReviewItem::default() },
+                ));
             }
             assert!(!count.items.needs_approval());
             assert_eq!((count.affected_users(), count.is_too_many()), (usize::from(users), is_too_many));

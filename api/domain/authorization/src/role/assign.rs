@@ -6,14 +6,16 @@ use raft_store_core::{Read, Tx};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::json;
-use woad_identity::access::{self, WriteAccess, Permission};
-use woad_identity::app_role::{RoleAssignment, AssignmentKey, RoleAssignments, CatalogueCache, RoleProposal, RoleProposals, RoleName};
+use woad_identity::access::{self, Permission, WriteAccess};
+use woad_identity::app_role::{
+    AssignmentKey, CatalogueCache, RoleAssignment, RoleAssignments, RoleName, RoleProposal, RoleProposals,
+};
 use woad_identity::group::MembershipPeriod;
 use woad_identity::role::{AnyRole, RoleHolder};
 use woad_identity::{Caller, RealmId, UserId, domain};
 
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
-use crate::error::{AuthorizationResult, AuthorizationError};
 
 /// Maximum number of roles assigned to one user.
 const MAX_ROLES_PER_USER: usize = 1_000;
@@ -43,10 +45,18 @@ fn require_holder(tx: &Tx<'_>, realm: &RealmId, holder: RoleHolder) -> Authoriza
     }
 }
 
-fn validate_assignment(tx: &Tx<'_>, (realm, holder, role): &AssignmentKey, validity: MembershipPeriod) -> AuthorizationResult<()> {
+fn validate_assignment(
+    tx: &Tx<'_>,
+    (realm, holder, role): &AssignmentKey,
+    validity: MembershipPeriod,
+) -> AuthorizationResult<()> {
     require_holder(tx, realm, *holder)?;
     if validity.ends_ms != 0 && validity.ends_ms <= validity.starts_ms.max(tx.now().0) {
-        return AuthorizationError::invalid_field("ends_ms", "the role would end before it begins, or has already ended").into_result();
+        return AuthorizationError::invalid_field(
+            "ends_ms",
+            "the role would end before it begins, or has already ended",
+        )
+        .into_result();
     }
     let mut others = domain::app_role::list_assignments(tx, realm, *holder)?;
     others.retain(|other| other.key.2 != *role);
@@ -56,7 +66,9 @@ fn validate_assignment(tx: &Tx<'_>, (realm, holder, role): &AssignmentKey, valid
         RoleHolder::User(_) if others.len() >= MAX_ROLES_PER_USER => {
             AuthorizationError::LimitExceeded(MAX_ROLES_PER_USER, "roles per user").into_result()
         }
-        RoleHolder::Group(_) if others.len() >= MAX_ROLES_PER_GROUP => AuthorizationError::LimitExceeded(MAX_ROLES_PER_GROUP, "roles per group").into_result(),
+        RoleHolder::Group(_) if others.len() >= MAX_ROLES_PER_GROUP => {
+            AuthorizationError::LimitExceeded(MAX_ROLES_PER_GROUP, "roles per group").into_result()
+        }
         _ if applications.len() > MAX_APPLICATIONS => {
             AuthorizationError::LimitExceeded(MAX_APPLICATIONS, "applications in the roles of one user").into_result()
         }
@@ -98,11 +110,14 @@ pub fn grant(
     caller: &Caller,
 ) -> AuthorizationResult<GrantOutcome> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
-    let definition =
-        CatalogueCache::new(tx, realm).find_role(role)?.cloned().ok_or_else(|| AuthorizationError::RoleNotFound(role.to_string()))?;
+    let definition = CatalogueCache::new(tx, realm)
+        .find_role(role)?
+        .cloned()
+        .ok_or_else(|| AuthorizationError::RoleNotFound(role.to_string()))?;
     let (key, born) = ((realm.clone(), holder, role.clone()), definition.created_revision);
     validate_assignment(tx, &key, validity)?;
-    let is_same = |old: &RoleAssignment| (old.born, old.starts_ms, old.ends_ms) == (born, validity.starts_ms, validity.ends_ms);
+    let is_same =
+        |old: &RoleAssignment| (old.born, old.starts_ms, old.ends_ms) == (born, validity.starts_ms, validity.ends_ms);
     if tx.get::<RoleAssignments>(&key)?.is_some_and(|old| is_same(&old.row)) {
         return Ok(GrantOutcome::Given);
     }
@@ -110,7 +125,8 @@ pub fn grant(
         return AuthorizationError::ApprovalBypassedByGroup.into_result();
     }
     if !definition.needs_approval || access::can_skip_approval(tx, realm, caller)? {
-        if access::extends_own_role(tx, realm, caller, (&AnyRole::Application(role.clone()), holder), validity.ends_ms)? {
+        if access::extends_own_role(tx, realm, caller, (&AnyRole::Application(role.clone()), holder), validity.ends_ms)?
+        {
             return AuthorizationError::ExtendsOwnRole.into_result();
         }
         store_assignment(tx, key, (born, validity), None, &write_access)?;
@@ -120,8 +136,16 @@ pub fn grant(
     let by = caller.user_id().ok_or(AuthorizationError::SecondAdministratorRequired)?.0.to_vec();
     let expires_ms = tx.now().plus_ms(PROPOSAL_LIFETIME_MS).0;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ =
-        tx.put::<RoleProposals>(key, RoleProposal { role_revision: born, starts_ms: validity.starts_ms, ends_ms: validity.ends_ms, proposed_by: by, expires_ms })?;
+    let _ = tx.put::<RoleProposals>(
+        key,
+        RoleProposal {
+            role_revision: born,
+            starts_ms: validity.starts_ms,
+            ends_ms: validity.ends_ms,
+            proposed_by: by,
+            expires_ms,
+        },
+    )?;
     let changes = json!({ "role": role.to_string(), "starts_ms": validity.starts_ms, "ends_ms": validity.ends_ms });
     domain::record_event(tx, &write_access, "app_role.propose", &holder.to_string(), changes)?;
     Ok(GrantOutcome::Proposed)
@@ -139,7 +163,9 @@ pub fn approve(
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     let key = (realm.clone(), holder, role.clone());
     let proposal = tx.get::<RoleProposals>(&key)?.map(|stored| stored.row);
-    let proposal = proposal.filter(|row| expected_expiry_ms.is_none_or(|expected_expiry_ms| expected_expiry_ms == row.expires_ms)).ok_or(AuthorizationError::ProposalNotFound)?;
+    let proposal = proposal
+        .filter(|row| expected_expiry_ms.is_none_or(|expected_expiry_ms| expected_expiry_ms == row.expires_ms))
+        .ok_or(AuthorizationError::ProposalNotFound)?;
     if CatalogueCache::new(tx, realm).find_live_role(role, proposal.role_revision)?.is_none() {
         return AuthorizationError::ProposalNotFound.into_result();
     }
@@ -153,17 +179,33 @@ pub fn approve(
 }
 
 /// Rejects a proposal.
-pub fn reject(tx: &mut Tx<'_>, realm: &RealmId, (role, holder): (&RoleName, RoleHolder), caller: &Caller) -> AuthorizationResult<()> {
+pub fn reject(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    (role, holder): (&RoleName, RoleHolder),
+    caller: &Caller,
+) -> AuthorizationResult<()> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     if !tx.delete::<RoleProposals>(&(realm.clone(), holder, role.clone()))? {
         return AuthorizationError::ProposalNotFound.into_result();
     }
-    Ok(domain::record_event(tx, &write_access, "app_role.turn_down", &holder.to_string(), json!({ "role": role.to_string() }))?)
+    Ok(domain::record_event(
+        tx,
+        &write_access,
+        "app_role.turn_down",
+        &holder.to_string(),
+        json!({ "role": role.to_string() }),
+    )?)
 }
 
 /// Revokes a role. Decisions, introspection and userinfo omit it immediately on every node. Revocation needs no
 /// approval.
-pub fn revoke(tx: &mut Tx<'_>, realm: &RealmId, (role, holder): (&RoleName, RoleHolder), caller: &Caller) -> AuthorizationResult<()> {
+pub fn revoke(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    (role, holder): (&RoleName, RoleHolder),
+    caller: &Caller,
+) -> AuthorizationResult<()> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     if !tx.delete::<RoleAssignments>(&(realm.clone(), holder, role.clone()))? {
         return AuthorizationError::NotAssigned.into_result();

@@ -7,12 +7,14 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use woad_identity::access::Permission;
-use woad_identity::app_role::{AssignmentsOfGroups, RoleCatalogue, CatalogueCache, RoleDefinition, RoleCatalogues, RoleName};
+use woad_identity::app_role::{
+    AssignmentsOfGroups, CatalogueCache, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleName,
+};
 use woad_identity::references::ReferenceTarget;
 use woad_identity::{Caller, RealmId, domain, text};
 
+use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
-use crate::error::{AuthorizationResult, AuthorizationError};
 
 /// Maximum number of roles of one application, or of the realm.
 const MAX_ROLES: usize = 500;
@@ -61,19 +63,34 @@ fn require_individual_assignment(tx: &Tx<'_>, realm: &RealmId, role: &RoleName, 
     }
     let (mut catalogues, name) = (CatalogueCache::new(tx, realm), role.to_string());
     for application in [role.application(), ""] {
-        let bypasses_approval = |other: &RoleDefinition| !other.needs_approval && other.includes.get(&name) == Some(&born);
-        if let Some((other, _)) = catalogues.get(application)?.roles.iter().find(|(_, other)| bypasses_approval(other)) {
-            return AuthorizationError::ApprovalBypassedByRole(name, RoleName::from_stored(application, other).to_string()).into_result();
+        let bypasses_approval =
+            |other: &RoleDefinition| !other.needs_approval && other.includes.get(&name) == Some(&born);
+        if let Some((other, _)) = catalogues.get(application)?.roles.iter().find(|(_, other)| bypasses_approval(other))
+        {
+            return AuthorizationError::ApprovalBypassedByRole(
+                name,
+                RoleName::from_stored(application, other).to_string(),
+            )
+            .into_result();
         }
     }
     Ok(())
 }
 
 fn require_operator(tx: &Tx<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<()> {
-    if find::has_permission(tx, realm, caller, Permission::Operate)? { Ok(()) } else { AuthorizationError::OperatorRequired.into_result() }
+    if find::has_permission(tx, realm, caller, Permission::Operate)? {
+        Ok(())
+    } else {
+        AuthorizationError::OperatorRequired.into_result()
+    }
 }
 
-fn store_catalogue(tx: &mut Tx<'_>, realm: &RealmId, application: &str, catalogue: RoleCatalogue) -> AuthorizationResult<()> {
+fn store_catalogue(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    application: &str,
+    catalogue: RoleCatalogue,
+) -> AuthorizationResult<()> {
     let key = (realm.clone(), application.to_owned());
     if catalogue.roles.is_empty() {
         tx.delete::<RoleCatalogues>(&key)?;
@@ -85,13 +102,21 @@ fn store_catalogue(tx: &mut Tx<'_>, realm: &RealmId, application: &str, catalogu
 }
 
 /// Creates a role or replaces its definition. Existing holders keep the role.
-pub fn define(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, fields: &RoleSettings, caller: &Caller) -> AuthorizationResult<()> {
+pub fn define(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    role: &RoleName,
+    fields: &RoleSettings,
+    caller: &Caller,
+) -> AuthorizationResult<()> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     if !role.application().is_empty() {
         find::client(tx, realm, role.application())?;
     }
-    text::validate(&fields.description, 0, MAX_DESCRIPTION).map_err(|error| AuthorizationError::invalid_field("description", error))?;
-    let parsed: Vec<RoleName> = fields.includes.iter().map(|text| parse_included_role(role, text)).collect::<Result<_, _>>()?;
+    text::validate(&fields.description, 0, MAX_DESCRIPTION)
+        .map_err(|error| AuthorizationError::invalid_field("description", error))?;
+    let parsed: Vec<RoleName> =
+        fields.includes.iter().map(|text| parse_included_role(role, text)).collect::<Result<_, _>>()?;
     if parsed.iter().map(RoleName::application).collect::<std::collections::BTreeSet<_>>().len() > MAX_APPLICATIONS {
         return AuthorizationError::LimitExceeded(MAX_APPLICATIONS, "applications in a role").into_result();
     }
@@ -101,8 +126,11 @@ pub fn define(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, fields: &RoleSe
     let mut includes = BTreeMap::new();
     for other in parsed {
         let name = other.to_string();
-        let definition = catalogues.find_role(&other)?.cloned().ok_or_else(|| AuthorizationError::RoleNotFound(name.clone()))?;
-        if catalogues.expand(&other, definition.created_revision, &|application| application == role.application())?.contains(role)
+        let definition =
+            catalogues.find_role(&other)?.cloned().ok_or_else(|| AuthorizationError::RoleNotFound(name.clone()))?;
+        if catalogues
+            .expand(&other, definition.created_revision, &|application| application == role.application())?
+            .contains(role)
         {
             return AuthorizationError::RoleCycle(name).into_result();
         }
@@ -119,22 +147,32 @@ pub fn define(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, fields: &RoleSe
     }
     match &old {
         Some(old) if old.needs_approval && !fields.needs_approval => require_operator(tx, realm, caller)?,
-        Some(old) if !old.needs_approval && fields.needs_approval => require_individual_assignment(tx, realm, role, old.created_revision)?,
+        Some(old) if !old.needs_approval && fields.needs_approval => {
+            require_individual_assignment(tx, realm, role, old.created_revision)?
+        }
         None if catalogue.roles.len() >= MAX_ROLES => {
             return AuthorizationError::LimitExceeded(MAX_ROLES, "roles per application").into_result();
         }
         _ => {}
     }
     let born = old.as_ref().map_or(tx.revision().0, |old| old.created_revision);
-    let new =
-        RoleDefinition { created_revision: born, description: fields.description.clone(), includes, needs_approval: fields.needs_approval };
+    let new = RoleDefinition {
+        created_revision: born,
+        description: fields.description.clone(),
+        includes,
+        needs_approval: fields.needs_approval,
+    };
     if old.as_ref() == Some(&new) {
         return Ok(());
     }
     let changes = json!({ "includes": new.includes.keys().collect::<Vec<_>>(), "needs_approval": new.needs_approval });
     catalogue.roles.insert(role.name().to_owned(), new);
     if catalogue.encode_fields().len() > MAX_KIB * 1024 {
-        return AuthorizationError::LimitExceeded(MAX_KIB, "KiB of names and descriptions in the roles of one application").into_result();
+        return AuthorizationError::LimitExceeded(
+            MAX_KIB,
+            "KiB of names and descriptions in the roles of one application",
+        )
+        .into_result();
     }
     store_catalogue(tx, realm, role.application(), catalogue)?;
     Ok(domain::record_event(tx, &write_access, "app_role.define", &role.to_string(), changes)?)

@@ -7,8 +7,8 @@ use woad_identity::role::RoleHolder;
 use woad_identity::{Caller, RealmId};
 
 use super::define::RoleSettings;
-use crate::find;
 use crate::error::AuthorizationResult;
+use crate::find;
 
 /// The groups that hold a role, with their full names.
 type GroupHolders = Vec<(String, RoleHolder)>;
@@ -26,7 +26,10 @@ pub fn find_with_groups(
     let Some(definition) = catalogues.find_role(role)?.cloned() else { return Ok(None) };
     let mut groups = Vec::new();
     for assignment in read.all::<AssignmentsOfGroups>(&AssignmentsOfGroups::prefix(realm))? {
-        if assignment.key.2 == *role && (assignment.row.born, assignment.row.starts_ms, assignment.row.ends_ms) == (definition.created_revision, 0, 0) {
+        if assignment.key.2 == *role
+            && (assignment.row.born, assignment.row.starts_ms, assignment.row.ends_ms)
+                == (definition.created_revision, 0, 0)
+        {
             groups.extend(find::holder_name(read, realm, assignment.key.1)?.map(|name| (name, assignment.key.1)));
         }
     }

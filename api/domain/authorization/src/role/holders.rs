@@ -2,12 +2,12 @@
 
 use raft_store_core::View;
 use woad_identity::access::Permission;
-use woad_identity::app_role::{RoleAssignments, CatalogueCache, RoleName};
+use woad_identity::app_role::{CatalogueCache, RoleAssignments, RoleName};
 use woad_identity::role::RoleHolder;
 use woad_identity::{Caller, RealmId};
 
-use crate::find;
 use crate::error::AuthorizationResult;
+use crate::find;
 
 const PAGE_SIZE: usize = 1000;
 
@@ -26,7 +26,8 @@ pub fn list_direct_holders(
     loop {
         let mut page = view.scan::<RoleAssignments>(realm, after.as_ref(), PAGE_SIZE)?;
         let of_role = page.iter().filter(|assignment| assignment.key.2 == *role && Some(assignment.row.born) == born);
-        for holder in of_role.map(|assignment| assignment.key.1).filter(|holder| matches!(holder, RoleHolder::User(_))) {
+        for holder in of_role.map(|assignment| assignment.key.1).filter(|holder| matches!(holder, RoleHolder::User(_)))
+        {
             count += 1;
             if names.len() < limit {
                 names.extend(find::holder_name(view, realm, holder)?);

@@ -4,13 +4,13 @@ use raft_store_core::{Read, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::access::Permission;
-use woad_identity::app_role::{RoleAssignments, CatalogueCache, RoleProposals, RoleCatalogues, RoleName};
+use woad_identity::app_role::{CatalogueCache, RoleAssignments, RoleCatalogues, RoleName, RoleProposals};
 use woad_identity::role::RoleHolder;
 use woad_identity::{Caller, RealmId, UserId};
 
 use super::define::RoleSettings;
-use crate::find;
 use crate::error::AuthorizationResult;
+use crate::find;
 
 /// An application role.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -24,7 +24,12 @@ pub struct ApplicationRoleView {
 }
 
 /// Lists the roles of a client, the realm's roles (for an empty ID), or all roles (for `None`).
-pub fn list(view: &View<'_>, realm: &RealmId, application: Option<&str>, caller: &Caller) -> AuthorizationResult<Vec<ApplicationRoleView>> {
+pub fn list(
+    view: &View<'_>,
+    realm: &RealmId,
+    application: Option<&str>,
+    caller: &Caller,
+) -> AuthorizationResult<Vec<ApplicationRoleView>> {
     find::authorize(view, realm, caller, Permission::ReadRealm)?;
     let all = match application {
         None => view.scan::<RoleCatalogues>(realm, None, usize::MAX)?,
@@ -44,9 +49,13 @@ pub fn list(view: &View<'_>, realm: &RealmId, application: Option<&str>, caller:
                     includes.push(other);
                 }
             }
-            let fields =
-                RoleSettings { description: definition.description, includes, needs_approval: definition.needs_approval };
-            roles.push(ApplicationRoleView { role: RoleName::from_stored(&catalogue.key.1, &name).to_string(), fields });
+            let fields = RoleSettings {
+                description: definition.description,
+                includes,
+                needs_approval: definition.needs_approval,
+            };
+            roles
+                .push(ApplicationRoleView { role: RoleName::from_stored(&catalogue.key.1, &name).to_string(), fields });
         }
     }
     Ok(roles)
@@ -60,11 +69,14 @@ pub fn is_assigned(
     caller: &Caller,
 ) -> AuthorizationResult<bool> {
     find::authorize(read, realm, caller, Permission::ReadRealm)?;
-    let Some(born) = CatalogueCache::new(read, realm).find_role(role)?.map(|definition| definition.created_revision) else {
+    let Some(born) = CatalogueCache::new(read, realm).find_role(role)?.map(|definition| definition.created_revision)
+    else {
         return Ok(false);
     };
     let Some(holder) = holder else { return Ok(true) };
-    Ok(read.get::<RoleAssignments>(&(realm.clone(), holder, role.clone()))?.is_some_and(|assignment| assignment.row.born == born))
+    Ok(read
+        .get::<RoleAssignments>(&(realm.clone(), holder, role.clone()))?
+        .is_some_and(|assignment| assignment.row.born == born))
 }
 
 /// A role assignment that awaits approval by a second administrator. Times are in milliseconds since 1970.
@@ -93,11 +105,14 @@ pub fn list_proposals(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Auth
     let (mut catalogues, mut all) = (CatalogueCache::new(view, realm), Vec::new());
     for proposal in view.scan::<RoleProposals>(realm, None, usize::MAX)? {
         let ((_, holder, role), row) = (proposal.key, proposal.row);
-        let (Some(user_name), Some(_)) = (find::holder_name(view, realm, holder)?, catalogues.find_live_role(&role, row.role_revision)?)
+        let (Some(user_name), Some(_)) =
+            (find::holder_name(view, realm, holder)?, catalogues.find_live_role(&role, row.role_revision)?)
         else {
             continue;
         };
-        let proposer = find::id_from_bytes(&row.proposed_by).map(|id| find::holder_name(view, realm, RoleHolder::User(UserId(id)))).transpose()?;
+        let proposer = find::id_from_bytes(&row.proposed_by)
+            .map(|id| find::holder_name(view, realm, RoleHolder::User(UserId(id))))
+            .transpose()?;
         all.push(RoleProposalView {
             role: role.to_string(),
             user: holder.to_string(),

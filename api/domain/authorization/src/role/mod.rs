@@ -5,21 +5,21 @@
 
 mod assign;
 mod define;
+mod group_assignments;
 mod holders;
 mod list;
-mod group_assignments;
 
 #[cfg(test)]
 mod tests;
 
 pub use assign::{GrantOutcome, approve, grant, reject, revoke};
 pub use define::{RoleSettings, define, delete};
-pub use holders::list_direct_holders;
-pub use list::{RoleProposalView, ApplicationRoleView, is_assigned, list, list_proposals};
 pub use group_assignments::find_with_groups;
+pub use holders::list_direct_holders;
+pub use list::{ApplicationRoleView, RoleProposalView, is_assigned, list, list_proposals};
 pub use woad_identity::app_role::RoleName;
 
-use crate::error::{AuthorizationResult, AuthorizationError};
+use crate::error::{AuthorizationError, AuthorizationResult};
 
 /// Parses a role name.
 pub fn parse_name(text: &str) -> AuthorizationResult<RoleName> {

@@ -13,7 +13,7 @@ use woad_test_realm::cheap_password_hash;
 
 use super::*;
 use crate::sweep::SweepCursor;
-use crate::testing::{self, ADA, BEN, DENIED, UNLIMITED, HELEN, MIRA, Fixture, hour, assert_rejected, root, vo};
+use crate::testing::{self, ADA, BEN, DENIED, Fixture, HELEN, MIRA, UNLIMITED, assert_rejected, hour, root, vo};
 
 #[test]
 fn role_is_held_directly_by_group_or_by_inclusion_and_only_while_valid() {
@@ -33,7 +33,10 @@ fn role_is_held_directly_by_group_or_by_inclusion_and_only_while_valid() {
         assert_eq!(fixture.roles_of("ben").len(), expected);
         fixture.advance_time(Duration::from_secs(3600));
     }
-    assert_rejected(fixture.run(|tx| grant(tx, &vo(), (&parse_name("staff")?, User(BEN)), span, &root())), "has ended already");
+    assert_rejected(
+        fixture.run(|tx| grant(tx, &vo(), (&parse_name("staff")?, User(BEN)), span, &root())),
+        "has already ended",
+    );
     assert_rejected(fixture.define_role_as("wiki/reader", &["editor"], false, &root()), "cycle");
     assert_rejected(fixture.define_role_as("wiki/reader", &["batch/submit"], false, &root()), "another application");
     assert_rejected(fixture.define_role_as("nobody/reader", &[], false, &root()), "no-such-client");
@@ -54,7 +57,10 @@ fn recreated_role_has_none_of_the_old_holders() {
     while let Some(at) = sweep {
         sweep = fixture.memory.run(|tx| at.step(tx, &vo())).unwrap();
     }
-    assert_rejected(fixture.run(|tx| revoke(tx, &vo(), (&parse_name("wiki/editor")?, User(MIRA)), &root())), "not-assigned");
+    assert_rejected(
+        fixture.run(|tx| revoke(tx, &vo(), (&parse_name("wiki/editor")?, User(MIRA)), &root())),
+        "not-assigned",
+    );
     assert_eq!(fixture.roles_of("ben"), ["staff"]);
 }
 
@@ -80,12 +86,18 @@ fn user_administrator_cannot_confer_a_role_that_they_lack() {
             group::add_member(tx, &vo(), user, group, None, Provenance::Administrator, &helen).into_result().map(drop)
         })
     };
-    assert_rejected(fixture.run(|tx| grant(tx, &vo(), (&parse_name("wiki/owner")?, User(HELEN)), UNLIMITED, &helen)), DENIED);
+    assert_rejected(
+        fixture.run(|tx| grant(tx, &vo(), (&parse_name("wiki/owner")?, User(HELEN)), UNLIMITED, &helen)),
+        DENIED,
+    );
     assert_rejected(fixture.define_role_as("desk", &["wiki/owner"], false, &helen), DENIED);
     for (user, group) in [(HELEN, strong), (HELEN, below), (BEN, strong)] {
         assert_rejected(join(user, group), DENIED);
     }
-    assert_rejected(fixture.run(|tx| group::set_parent(tx, &vo(), own, Some(strong), &helen).into_result().map(drop)), DENIED);
+    assert_rejected(
+        fixture.run(|tx| group::set_parent(tx, &vo(), own, Some(strong), &helen).into_result().map(drop)),
+        DENIED,
+    );
     assert_eq!(join(BEN, own), Ok(()));
     assert!(fixture.roles_of("helen").is_empty() && fixture.roles_of("ben").is_empty());
 
@@ -107,7 +119,8 @@ fn user_administrator_cannot_take_over_a_privileged_account_by_any_operation() {
             fixture.run(|tx| password::set(tx, &vo(), user, &hash, &helen).into_result()),
             fixture.run(|tx| password::remove(tx, &vo(), user, &helen).into_result()),
             fixture.run(|tx| factor::reset(tx, &vo(), user, &helen).into_result()),
-            fixture.run(|tx| link::create(tx, &vo(), user, LinkKind::SetPassword, once, &helen).into_result().map(drop)),
+            fixture
+                .run(|tx| link::create(tx, &vo(), user, LinkKind::SetPassword, once, &helen).into_result().map(drop)),
             fixture.run(|tx| user::delete(tx, &vo(), user, &helen).into_result()),
             fixture.run(|tx| {
                 let realm = realm::get(tx, &vo())?.unwrap();
@@ -152,7 +165,9 @@ fn an_administrator_cannot_extend_their_own_application_role() {
     fixture.define_role("wiki/editor", &[]);
     let grant_until = |hours, by: &str| {
         let (role, caller) = (testing::role_name("wiki/editor"), fixture.caller(by));
-        fixture.run(|tx| grant(tx, &vo(), (&role, User(ADA)), MembershipPeriod { starts_ms: 0, ends_ms: hour(hours) }, &caller))
+        fixture.run(|tx| {
+            grant(tx, &vo(), (&role, User(ADA)), MembershipPeriod { starts_ms: 0, ends_ms: hour(hours) }, &caller)
+        })
     };
     grant_until(2, "olaf").unwrap();
     assert_rejected(grant_until(3, "ada"), "own-role");
@@ -163,7 +178,8 @@ fn an_administrator_cannot_extend_their_own_application_role() {
 fn only_an_operator_deletes_a_client_whose_roles_need_approval() {
     let fixture = Fixture::new();
     fixture.define_role_as("wiki/admin", &[], true, &root()).unwrap();
-    let delete = |by| fixture.run(|tx| woad_identity::client::delete(tx, &vo(), &"wiki".parse().unwrap(), &by).into_result());
+    let delete =
+        |by| fixture.run(|tx| woad_identity::client::delete(tx, &vo(), &"wiki".parse().unwrap(), &by).into_result());
     assert_rejected(delete(fixture.caller("ada")), DENIED);
     delete(root()).unwrap();
 }

@@ -1,16 +1,16 @@
 //! Emails about the realm's [acceptable use policy](woad_identity::aup) (AUP): that it must be signed, or that a
 //! signature expires soon or has expired. Realms without an email language send none.
 
-mod signature_request;
 mod notice;
 mod remind;
+mod signature_request;
 
 #[cfg(test)]
 mod tests;
 
-pub use signature_request::request_signature;
 pub use notice::AupNotice;
 pub use remind::{AupReminderBatch, next_batch, send_reminders};
+pub use signature_request::request_signature;
 
 use raft_store_core::{AbortError, StoredRecord, Tx};
 use serde_json::json;
@@ -19,8 +19,8 @@ use woad_identity::realm::Realms;
 use woad_identity::user::Users;
 
 use crate::dates::format_last_full_day;
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
 use crate::forgotten_password::is_available;
-use crate::email::{self, EmailKind, EmailRequest, EmailRecipient};
 
 /// The path of the page on which users read and sign the AUP.
 pub const PAGE_PATH: &str = "/rules";
@@ -34,10 +34,14 @@ fn send_notice(
     priority: Priority,
     random: [u8; 10],
 ) -> Result<Result<(), OutboxError>, AbortError> {
-    let Some(recipient) = EmailRecipient::from_user(&user.row).filter(|_| is_available(&realm.row)) else { return Ok(Ok(())) };
+    let Some(recipient) = EmailRecipient::from_user(&user.row).filter(|_| is_available(&realm.row)) else {
+        return Ok(Ok(()));
+    };
     let link = email::absolute_url(&realm.row, PAGE_PATH);
     let (kind, values) = match notice {
-        AupNotice::SignatureRequired { by_ms } => (EmailKind::RulesToSign, json!({ "by": by_ms.map(format_last_full_day), "link": link })),
+        AupNotice::SignatureRequired { by_ms } => {
+            (EmailKind::RulesToSign, json!({ "by": by_ms.map(format_last_full_day), "link": link }))
+        }
         AupNotice::SignatureExpiry { at_ms } => {
             (EmailKind::RulesSignatureEnds, json!({ "ends": at_ms.map(format_last_full_day), "link": link }))
         }

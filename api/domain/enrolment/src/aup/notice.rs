@@ -38,6 +38,10 @@ impl AupNotice {
         let announcement = (!has_signed).then_some(aup.terms.since_ms);
         let is_due = reminders.chain(announcement).chain([deadline_ms]).any(is_in_window);
         let future_deadline = Some(deadline_ms).filter(|at| *at > to_ms);
-        is_due.then_some(if has_signed { Self::SignatureExpiry { at_ms: future_deadline } } else { Self::SignatureRequired { by_ms: future_deadline } })
+        is_due.then_some(if has_signed {
+            Self::SignatureExpiry { at_ms: future_deadline }
+        } else {
+            Self::SignatureRequired { by_ms: future_deadline }
+        })
     }
 }

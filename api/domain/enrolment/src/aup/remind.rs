@@ -4,12 +4,12 @@
 //! run. Progress is stored in the same transaction as the emails, so no user is notified twice, even if the node fails.
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
+use woad_identity::aup::{self, AcceptableUsePolicy, AupReminders, ReminderProgress};
 use woad_identity::domain::user;
 use woad_identity::outbox::{OutboxError, Priority};
 use woad_identity::realm::{self, Realms};
-use woad_identity::aup::{self, ReminderProgress, AupReminders, AcceptableUsePolicy};
 use woad_identity::user::User;
-use woad_identity::{TxResult, RealmId, UserId};
+use woad_identity::{RealmId, TxResult, UserId};
 
 use super::{AupNotice, send_notice};
 use crate::forgotten_password::is_available;
@@ -69,7 +69,11 @@ pub fn next_batch(view: &View<'_>, realm: &RealmId) -> Result<Option<AupReminder
 }
 
 /// Returns the run that is in progress, or a new one if it is due.
-fn current_run(aup: &AcceptableUsePolicy, previous_progress: Option<&ReminderProgress>, now: u64) -> Option<ReminderProgress> {
+fn current_run(
+    aup: &AcceptableUsePolicy,
+    previous_progress: Option<&ReminderProgress>,
+    now: u64,
+) -> Option<ReminderProgress> {
     let through_ms = match previous_progress {
         Some(running) if running.to_ms != 0 => return Some(running.clone()),
         Some(finished) => finished.through_ms,
@@ -83,7 +87,12 @@ fn current_run(aup: &AcceptableUsePolicy, previous_progress: Option<&ReminderPro
     is_run_due.then_some(ReminderProgress { through_ms, to_ms: now, after: Vec::new() })
 }
 
-fn find_due_notice(read: &impl Read, aup: &AcceptableUsePolicy, user: &User, run: &ReminderProgress) -> Option<AupNotice> {
+fn find_due_notice(
+    read: &impl Read,
+    aup: &AcceptableUsePolicy,
+    user: &User,
+    run: &ReminderProgress,
+) -> Option<AupNotice> {
     let is_reachable = user::is_active(user, read.now()) && user.primary_email().is_some();
     AupNotice::find_due(aup, user, run.through_ms, run.to_ms).filter(|_| is_reachable)
 }
@@ -93,7 +102,12 @@ fn find_due_notice(read: &impl Read, aup: &AcceptableUsePolicy, user: &User, run
 /// # Errors
 /// Inner: the outbox is full. Progress is saved for the users already notified, and the others follow once there is
 /// room.
-pub fn send_reminders(tx: &mut Tx<'_>, realm: &RealmId, batch: &AupReminderBatch, random: [u8; 10]) -> TxResult<usize, OutboxError> {
+pub fn send_reminders(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    batch: &AupReminderBatch,
+    random: [u8; 10],
+) -> TxResult<usize, OutboxError> {
     let previous_progress = tx.get::<AupReminders>(realm)?.map(|stored| stored.row);
     let (Some(realm), Some(aup)) = (realm::get(tx, realm)?, aup::get(tx, realm)?) else {
         return Ok(TxDecision::NoWrite(Ok(0)));
@@ -123,7 +137,12 @@ pub fn send_reminders(tx: &mut Tx<'_>, realm: &RealmId, batch: &AupReminderBatch
 }
 
 /// Records which users were notified before the outbox became full.
-fn save_partial_progress(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, batch: &AupReminderBatch, last: Option<UserId>) -> TxResult<usize, OutboxError> {
+fn save_partial_progress(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    batch: &AupReminderBatch,
+    last: Option<UserId>,
+) -> TxResult<usize, OutboxError> {
     let Some(last) = last else { return Ok(TxDecision::NoWrite(Err(OutboxError::Full))) };
     save_progress(tx, realm, ReminderProgress { after: last.0.to_vec(), ..batch.run.clone() })?;
     Ok(TxDecision::Commit(Err(OutboxError::Full)))

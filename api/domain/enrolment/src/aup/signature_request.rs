@@ -1,9 +1,9 @@
 //! Asks one user to sign the AUP again.
 
 use raft_store_core::{StoredRecord, Tx, TxDecision};
+use woad_identity::aup::{self, SignAupError};
 use woad_identity::outbox::Priority;
 use woad_identity::realm::Realms;
-use woad_identity::aup::{self, SignAupError};
 use woad_identity::user::Users;
 use woad_identity::{Caller, TxResult, UserId};
 
@@ -25,7 +25,8 @@ pub fn request_signature(
     if let TxDecision::Commit(Ok(user)) = &result
         && !user.row.service_account
     {
-        let _goes_on_without = send_notice(tx, realm, user, AupNotice::SignatureRequired { by_ms: None }, Priority::Urgent, random)?;
+        let _goes_on_without =
+            send_notice(tx, realm, user, AupNotice::SignatureRequired { by_ms: None }, Priority::Urgent, random)?;
     }
     Ok(result)
 }

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use raft_store_core::Read as _;
+use woad_identity::aup::{self, AupPatch};
 use woad_identity::outbox::{self, MessageKind, MessageState};
 use woad_identity::realm::{RealmPatch, SettingsPatch};
-use woad_identity::aup::{self, AupPatch};
 use woad_identity::user::{self, Provenance, UserPatch};
 use woad_identity::{Caller, UserId, realm};
 use woad_test_realm::{ANNA, NOW_MS, TestRealm, vo};
@@ -54,8 +54,9 @@ fn run_job(fixture: &TestRealm) -> usize {
 
 /// Returns the kind of each queued email, by recipient.
 fn queued_emails(fixture: &TestRealm) -> BTreeMap<String, String> {
-    let list =
-        |view: &raft_store_core::View<'_>| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system());
+    let list = |view: &raft_store_core::View<'_>| {
+        outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())
+    };
     let all = fixture.memory.with_view(list).unwrap();
     let found: BTreeMap<_, _> = all.iter().map(|email| (email.row.to.clone(), email.row.about.clone())).collect();
     assert_eq!(found.len(), all.len(), "one a person");
@@ -64,8 +65,9 @@ fn queued_emails(fixture: &TestRealm) -> BTreeMap<String, String> {
 
 /// Simulates a mail server that accepts every email.
 fn deliver(fixture: &TestRealm) {
-    let list =
-        |view: &raft_store_core::View<'_>| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system());
+    let list = |view: &raft_store_core::View<'_>| {
+        outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())
+    };
     for email in fixture.memory.with_view(list).unwrap() {
         fixture.run_operation(|tx| outbox::discard(tx, &email.key, &Caller::system()));
     }
@@ -174,6 +176,9 @@ fn notices_reflect_a_shorter_validity_and_a_touched_aup() {
     assert_eq!(notified(new, 10, day - 1, day), Some(AupNotice::SignatureRequired { by_ms: Some(15 * day) }));
     assert_eq!(notified(new, 10, 13 * day, 14 * day), Some(AupNotice::SignatureRequired { by_ms: Some(15 * day) }));
     let ending = aup::AupTerms { validity_days: 10, ..touched };
-    assert_eq!(notified(ending, 2 * day, 10 * day, 11 * day), Some(AupNotice::SignatureExpiry { at_ms: Some(12 * day) }));
+    assert_eq!(
+        notified(ending, 2 * day, 10 * day, 11 * day),
+        Some(AupNotice::SignatureExpiry { at_ms: Some(12 * day) })
+    );
     assert_eq!(notified(ending, 2 * day, 11 * day, 12 * day), Some(AupNotice::SignatureExpiry { at_ms: None }));
 }

@@ -253,6 +253,13 @@ impl EmailKind {
     #[must_use]
     pub fn example_values(self, include_optional: bool) -> Map<String, Value> {
         let variables = self.samples().into_iter();
-        variables.map(|variable| (variable.name.to_owned(), if include_optional || !variable.optional { variable.example } else { Value::Null })).collect()
+        variables
+            .map(|variable| {
+                (
+                    variable.name.to_owned(),
+                    if include_optional || !variable.optional { variable.example } else { Value::Null },
+                )
+            })
+            .collect()
     }
 }

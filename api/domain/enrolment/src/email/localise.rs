@@ -37,7 +37,9 @@ pub(super) fn render_localised(
     values: &Map<String, Value>,
 ) -> Result<RenderedEmail, AbortError> {
     let mut candidates = parse_languages(preference);
-    candidates.extend([realm.row.mail_language.clone(), FALLBACK_LANGUAGE.to_owned()].into_iter().filter(|tag| !tag.is_empty()));
+    candidates.extend(
+        [realm.row.mail_language.clone(), FALLBACK_LANGUAGE.to_owned()].into_iter().filter(|tag| !tag.is_empty()),
+    );
     for language in candidates {
         let custom = email_template::get(read, &realm.key, kind.name(), &language)?;
         // The custom template rendered when it was saved, but a later release may have removed a variable. The built-in
@@ -47,7 +49,8 @@ pub(super) fn render_localised(
         }
         if let Some(template) = kind.built_in_template(&language) {
             // The tests render every built-in template, so this can fail only if the sender omitted a variable.
-            return render(template, values).map_err(|error| AbortError::corrupt(&format!("email {}: {error}", kind.name())));
+            return render(template, values)
+                .map_err(|error| AbortError::corrupt(&format!("email {}: {error}", kind.name())));
         }
     }
     Err(AbortError::corrupt("an email without an English template"))

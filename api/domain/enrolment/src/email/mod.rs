@@ -4,21 +4,21 @@
 //! email is a
 //! [`EmailKind`]: a line in `kind.rs`, and a text for each language in `letters/`. A realm can [replace](overrides) each text.
 
-mod link_randomness;
 mod kind;
+mod link_randomness;
+mod localise;
 pub mod overrides;
 mod priority;
 mod send;
 mod template;
-mod localise;
 
 #[cfg(test)]
 mod tests;
 
-pub use link_randomness::LinkRandomness;
 pub use kind::EmailKind;
-pub use send::{EmailRequest, EmailRecipient, absolute_url, full_name, send};
+pub use link_randomness::LinkRandomness;
+pub use send::{EmailRecipient, EmailRequest, absolute_url, full_name, send};
 
 pub(crate) use send::send_with_priority;
-pub use template::{MAX_SOURCE_BYTES, TemplateError, RenderedEmail};
+pub use template::{MAX_SOURCE_BYTES, RenderedEmail, TemplateError};
 pub use woad_identity::email_rate_limit::try_acquire as may_cause_mail;

@@ -5,15 +5,15 @@ use serde_json::json;
 use woad_identity::access::{self, Caller, Permission};
 use woad_identity::email_template::{self, EmailTemplate, EmailTemplates};
 use woad_identity::realm::Realms;
-use woad_identity::{ErrorClass, TxResult, RealmId, ClassifiedError, domain};
+use woad_identity::{ClassifiedError, ErrorClass, RealmId, TxResult, domain};
 
 use super::kind::EmailKind;
 use super::send::complete_variables;
-use super::template::{TemplateError, RenderedEmail, normalise_source, render};
+use super::template::{RenderedEmail, TemplateError, normalise_source, render};
 
 /// The template for one kind of email in one language.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct EmailTemplate {
+pub struct ResolvedTemplate {
     /// The kind of email.
     pub kind: EmailKind,
     /// The template's language.
@@ -68,7 +68,11 @@ impl EmailTemplateKey {
         let name = kind.trim().to_ascii_lowercase();
         let kind = EmailKind::from_name(&name).ok_or(EmailTemplateError::UnknownKind(name))?;
         let language = language.trim().to_ascii_lowercase();
-        if email_template::is_language(&language) { Ok(Self { kind, language }) } else { Err(EmailTemplateError::InvalidLanguage) }
+        if email_template::is_language(&language) {
+            Ok(Self { kind, language })
+        } else {
+            Err(EmailTemplateError::InvalidLanguage)
+        }
     }
 }
 
@@ -76,7 +80,7 @@ impl EmailTemplateKey {
 ///
 /// # Errors
 /// When storage fails, or the caller may not see the realm.
-pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Vec<EmailTemplate>, AbortError> {
+pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Vec<ResolvedTemplate>, AbortError> {
     access::authorize(read, realm, caller, Permission::ReadRealm)?;
     let overrides = email_template::list(read, realm)?;
     let mut templates = Vec::new();
@@ -90,12 +94,12 @@ pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Vec<Em
     Ok(templates)
 }
 
-fn from_built_in(kind: EmailKind, language: &str, source: &str) -> EmailTemplate {
-    EmailTemplate { kind, language: language.to_owned(), is_custom: false, source: source.to_owned() }
+fn from_built_in(kind: EmailKind, language: &str, source: &str) -> ResolvedTemplate {
+    ResolvedTemplate { kind, language: language.to_owned(), is_custom: false, source: source.to_owned() }
 }
 
-fn from_override(kind: EmailKind, template: &StoredRecord<EmailTemplates>) -> EmailTemplate {
-    EmailTemplate { kind, language: template.key.2.clone(), is_custom: true, source: template.row.source.clone() }
+fn from_override(kind: EmailKind, template: &StoredRecord<EmailTemplates>) -> ResolvedTemplate {
+    ResolvedTemplate { kind, language: template.key.2.clone(), is_custom: true, source: template.row.source.clone() }
 }
 
 /// Loads one email template.
@@ -107,7 +111,7 @@ pub fn load(
     realm: &RealmId,
     key: &EmailTemplateKey,
     caller: &Caller,
-) -> Result<Result<EmailTemplate, EmailTemplateError>, AbortError> {
+) -> Result<Result<ResolvedTemplate, EmailTemplateError>, AbortError> {
     access::authorize(read, realm, caller, Permission::ReadRealm)?;
     let EmailTemplateKey { kind, language } = key;
     if let Some(template) = email_template::get(read, realm, kind.name(), language)? {
@@ -140,7 +144,11 @@ pub fn preview(
 }
 
 /// Renders a template with all example values, after checking that it also renders without the optional ones.
-pub(super) fn render_with_examples(realm: &StoredRecord<Realms>, kind: EmailKind, source: &str) -> Result<RenderedEmail, TemplateError> {
+pub(super) fn render_with_examples(
+    realm: &StoredRecord<Realms>,
+    kind: EmailKind,
+    source: &str,
+) -> Result<RenderedEmail, TemplateError> {
     render(source, &complete_variables(kind, realm, "", &kind.example_values(false).into()))?;
     render(source, &complete_variables(kind, realm, "Mira Vogt", &kind.example_values(true).into()))
 }
@@ -173,7 +181,12 @@ pub fn set(
 ///
 /// # Errors
 /// Inner: the realm has no custom template for this kind and language.
-pub fn reset(tx: &mut Tx<'_>, realm: &RealmId, key: &EmailTemplateKey, caller: &Caller) -> TxResult<(), EmailTemplateError> {
+pub fn reset(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    key: &EmailTemplateKey,
+    caller: &Caller,
+) -> TxResult<(), EmailTemplateError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let EmailTemplateKey { kind, language } = key;
     if email_template::get(tx, realm, kind.name(), language)?.is_none() {

@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, ClusterLevel, Read as _, StoredRecord, Timestamp, Tx};
 use serde_json::{Map, Value};
 use woad_identity::ids::MessageId;
-use woad_identity::outbox::{self, MessageContent, EmailContent, NewMessage, OutboxError, Priority};
+use woad_identity::outbox::{self, EmailContent, MessageContent, NewMessage, OutboxError, Priority};
 use woad_identity::realm::{Realm, Realms};
 use woad_identity::text::{mailbox, to_single_line};
 use woad_identity::user::User;
@@ -107,7 +107,12 @@ fn organisation_name(realm: &StoredRecord<Realms>) -> String {
 }
 
 /// Adds the variables that are always present, and a null value for each optional variable that is missing.
-pub(super) fn complete_variables(kind: EmailKind, realm: &StoredRecord<Realms>, name: &str, values: &Value) -> Map<String, Value> {
+pub(super) fn complete_variables(
+    kind: EmailKind,
+    realm: &StoredRecord<Realms>,
+    name: &str,
+    values: &Value,
+) -> Map<String, Value> {
     let mut variables: Map<String, Value> = kind
         .samples()
         .into_iter()

@@ -74,7 +74,8 @@ pub(super) fn render(source: &str, values: &Map<String, Value>) -> Result<Render
         return Err(TemplateError::new(1, format!("a template can have at most {MAX_SOURCE_BYTES} bytes")));
     }
     let (first, rest) = source.split_once('\n').unwrap_or((source, ""));
-    let subject = first.split_at_checked(SUBJECT_PREFIX.len()).filter(|(key, _)| key.eq_ignore_ascii_case(SUBJECT_PREFIX));
+    let subject =
+        first.split_at_checked(SUBJECT_PREFIX.len()).filter(|(key, _)| key.eq_ignore_ascii_case(SUBJECT_PREFIX));
     let Some((_, subject)) = subject else {
         return Err(TemplateError::new(1, "the first line must be the subject, as in `Subject: Welcome`"));
     };
@@ -124,7 +125,10 @@ mod tests {
     #[test]
     fn template_renders_subject_and_text() {
         let source = "\u{feff}subject: Hello {{ name }}\r\n\r\nA\r\n{% if reason %}\r\n{{ reason }}\r\n{% endif %}\r\nB {{ name }}\r\n\r\n";
-        assert_eq!(render_sample(source), Ok(RenderedEmail { subject: "Hello Mira".into(), text: "A\nB Mira\n".into() }));
+        assert_eq!(
+            render_sample(source),
+            Ok(RenderedEmail { subject: "Hello Mira".into(), text: "A\nB Mira\n".into() })
+        );
     }
 
     #[test]

@@ -2,13 +2,13 @@
 
 use raft_store_core::TxDecision;
 use serde_json::json;
-use woad_identity::outbox::{self, MessageContent, EmailContent};
+use woad_identity::outbox::{self, EmailContent, MessageContent};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::user::{Email, User};
 use woad_identity::{Caller, TxResult};
 use woad_test_realm::{TestRealm, vo};
 
-use super::overrides::{self, EmailTemplateKey, EmailTemplateError, render_with_examples};
+use super::overrides::{self, EmailTemplateError, EmailTemplateKey, render_with_examples};
 use super::send::complete_variables;
 use super::template::render;
 use super::*;
@@ -23,7 +23,8 @@ fn system_caller() -> Caller {
 
 /// Sends an example email to a recipient with these languages, and returns it.
 fn send_example(fixture: &TestRealm, language: &str, kind: EmailKind) -> EmailContent {
-    let recipient = EmailRecipient { address: "mira@example.org".into(), name: "Mira Vogt".into(), language: language.into() };
+    let recipient =
+        EmailRecipient { address: "mira@example.org".into(), name: "Mira Vogt".into(), language: language.into() };
     let values = kind.example_values(true).into();
     let email_request = EmailRequest { kind, recipient: &recipient, values, topic: "", valid_until: None };
     let random = fixture.revision().0.to_be_bytes();
@@ -62,8 +63,8 @@ fn every_email_renders_in_every_language() {
         }
         let minimal = complete_variables(*kind, &realm, "", &minimal.into());
         for (language, source) in kind.texts() {
-            let most =
-                render_with_examples(&realm, *kind, source).unwrap_or_else(|error| panic!("{}, {language}, {error}", kind.name()));
+            let most = render_with_examples(&realm, *kind, source)
+                .unwrap_or_else(|error| panic!("{}, {language}, {error}", kind.name()));
             for written in [most, render(source, &minimal).unwrap()] {
                 assert!(!written.text.contains("\n\n\n"), "{}, {language}: {}", kind.name(), written.text);
             }
@@ -101,19 +102,32 @@ fn realm_can_override_templates_and_add_languages() {
     let key = EmailTemplateKey::parse("account-suspended", "en").unwrap();
     fixture.run_operation(|tx| overrides::reset(tx, &vo(), &key, &system_caller()));
     assert!(text("en").contains("suspended"));
-    assert_eq!(fixture.memory.run(|tx| overrides::reset(tx, &vo(), &key, &system_caller())).unwrap(), Err(EmailTemplateError::NotFound));
+    assert_eq!(
+        fixture.memory.run(|tx| overrides::reset(tx, &vo(), &key, &system_caller())).unwrap(),
+        Err(EmailTemplateError::NotFound)
+    );
 }
 
 #[test]
 fn template_that_does_not_render_is_rejected_with_its_line() {
     let fixture = new_fixture();
     let error_for = |source| set_template(&fixture, "account-suspended", "en", source).unwrap_err().to_string();
-    assert!(error_for("Subject: a\n\nHello\n{{ usr }}").starts_with("line 4: "), "{}", error_for("Subject: a\n\nHello\n{{ usr }}"));
+    assert!(
+        error_for("Subject: a\n\nHello\n{{ usr }}").starts_with("line 4: "),
+        "{}",
+        error_for("Subject: a\n\nHello\n{{ usr }}")
+    );
     // `help` is optional, so a template cannot use it without testing for it.
     assert!(error_for("Subject: a\n\n{{ help | upper }}{{ help.address }}").starts_with("line 3: "));
     assert!(error_for("Hello").contains("subject"));
-    assert_eq!(set_template(&fixture, "welcome", "en", "").unwrap_err(), EmailTemplateError::UnknownKind("welcome".into()));
-    assert_eq!(set_template(&fixture, "account-suspended", "english", "").unwrap_err(), EmailTemplateError::InvalidLanguage);
+    assert_eq!(
+        set_template(&fixture, "welcome", "en", "").unwrap_err(),
+        EmailTemplateError::UnknownKind("welcome".into())
+    );
+    assert_eq!(
+        set_template(&fixture, "account-suspended", "english", "").unwrap_err(),
+        EmailTemplateError::InvalidLanguage
+    );
 }
 
 #[test]

@@ -7,11 +7,11 @@ use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
 use woad_identity::text::{fold, mailbox};
 use woad_identity::user::{self, Email, Provenance, UpdateUserError, User, UserPatch, Users};
-use woad_identity::{ErrorClass, TxResult, ClassifiedError, domain, email_cursor};
+use woad_identity::{ClassifiedError, ErrorClass, TxResult, domain, email_cursor};
 
 use super::link::validate_link;
-use super::{is_available, cursor_name};
-use crate::email::{EmailKind, EmailRequest, EmailRecipient, send};
+use super::{cursor_name, is_available};
+use crate::email::{EmailKind, EmailRecipient, EmailRequest, send};
 
 /// An error from confirming a change of email address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -68,9 +68,13 @@ pub fn confirm(
 ) -> TxResult<StoredRecord<Users>, ConfirmEmailChangeError> {
     let reject = |error| Ok(TxDecision::NoWrite(Err(error)));
     let change = validate_link(tx, &realm.key, secret)?.filter(|change| caller.user_id() == Some(change.user_id));
-    let Some(change) = change.filter(|_| is_available(&realm.row)) else { return reject(ConfirmEmailChangeError::InvalidLink) };
+    let Some(change) = change.filter(|_| is_available(&realm.row)) else {
+        return reject(ConfirmEmailChangeError::InvalidLink);
+    };
     access::authorize(tx, &realm.key, caller, Permission::ManageSessions(change.user_id))?;
-    let Some(before) = domain::user::get(tx, &realm.key, change.user_id)? else { return reject(ConfirmEmailChangeError::InvalidLink) };
+    let Some(before) = domain::user::get(tx, &realm.key, change.user_id)? else {
+        return reject(ConfirmEmailChangeError::InvalidLink);
+    };
     let patch = UserPatch { emails: Some(replace_primary(&before.row, &change.address)), ..UserPatch::default() };
     // The user has verified the address. This is the only way in which they can change it.
     let (provenance, entrusted) = (Provenance::SelfService, domain::elevated_caller(caller));

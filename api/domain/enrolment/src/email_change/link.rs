@@ -44,12 +44,19 @@ impl PendingEmailChange {
 ///
 /// # Errors
 /// When storage fails.
-pub fn validate_link(read: &impl Read, realm: &RealmId, secret: &str) -> Result<Option<PendingEmailChange>, AbortError> {
-    let Some(opened) = continuation::verify(read, realm, ContinuationKind::EmailChange, secret, LINK_LIFETIME)? else { return Ok(None) };
+pub fn validate_link(
+    read: &impl Read,
+    realm: &RealmId,
+    secret: &str,
+) -> Result<Option<PendingEmailChange>, AbortError> {
+    let Some(opened) = continuation::verify(read, realm, ContinuationKind::EmailChange, secret, LINK_LIFETIME)? else {
+        return Ok(None);
+    };
     let Some((change, revision)) = PendingEmailChange::from_payload(&opened.payload) else { return Ok(None) };
     let newest = email_cursor::get(read, realm, &cursor_name(change.user_id))?.map(|mark| mark.through);
     let not_before = read.marker::<UserNotBefore>(&(realm.clone(), change.user_id))?;
-    let is_valid =
-        newest == Some(revision.0) && not_before.is_none_or(|at| revision >= at) && incarnation_of(revision) == incarnation_of(read.revision());
+    let is_valid = newest == Some(revision.0)
+        && not_before.is_none_or(|at| revision >= at)
+        && incarnation_of(revision) == incarnation_of(read.revision());
     Ok(is_valid.then_some(change))
 }

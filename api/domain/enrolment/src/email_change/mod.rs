@@ -8,16 +8,16 @@
 //! Until then the new address is not stored; it travels in the link. Only the reader of that mailbox learns whether
 //! another user has the address.
 
-mod request;
 mod confirm;
 mod link;
+mod request;
 
 #[cfg(test)]
 mod tests;
 
-pub use request::{RequestEmailChangeError, request_change};
 pub use confirm::{ConfirmEmailChangeError, confirm};
 pub use link::{LINK_LIFETIME, PendingEmailChange, validate_link};
+pub use request::{RequestEmailChangeError, request_change};
 
 use woad_identity::UserId;
 use woad_identity::realm::{EditableField, Realm};

@@ -7,11 +7,11 @@ use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
 use woad_identity::text::{mailbox, trim};
 use woad_identity::user::is_email;
-use woad_identity::{ErrorClass, TxResult, ClassifiedError, domain, email_cursor};
+use woad_identity::{ClassifiedError, ErrorClass, TxResult, domain, email_cursor};
 
 use super::link::{LINK_LIFETIME, PendingEmailChange};
-use super::{is_available, cursor_name};
-use crate::email::{self, EmailKind, EmailRequest, EmailRecipient, may_cause_mail, send};
+use super::{cursor_name, is_available};
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, may_cause_mail, send};
 
 /// An error from requesting a change of email address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -58,7 +58,8 @@ pub fn request_change(
     caller: &Caller,
 ) -> TxResult<(), RequestEmailChangeError> {
     let reject = |error| Ok(TxDecision::NoWrite(Err(error)));
-    let user_id = caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
+    let user_id =
+        caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
     access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user_id))?;
     let Some(stored) = domain::user::get(tx, &realm.key, user_id)?.filter(|_| is_available(&realm.row)) else {
         return reject(RequestEmailChangeError::NotAllowed);

@@ -9,7 +9,7 @@ use woad_identity::user::Email;
 use woad_test_realm::{cheap_password_hash, vo};
 
 use super::*;
-use crate::group_request::testing::{MIRA, PAT, Fixture};
+use crate::group_request::testing::{Fixture, MIRA, PAT};
 
 const NEW_ADDRESS: &str = "mira@new.example";
 
@@ -42,7 +42,11 @@ fn new_address_applies_once_confirmed_and_the_old_one_is_notified() {
     fixture.request_email_change(MIRA, " mira@new.example\u{200b}").unwrap();
     assert_eq!(fixture.emails(MIRA)[0].value, "mira@example.org");
     let secret = fixture.latest_link_secret();
-    assert_eq!(fixture.confirm_email_change(PAT, &secret), Err(ConfirmEmailChangeError::InvalidLink), "it is not theirs");
+    assert_eq!(
+        fixture.confirm_email_change(PAT, &secret),
+        Err(ConfirmEmailChangeError::InvalidLink),
+        "it is not theirs"
+    );
     assert_eq!(fixture.confirm_email_change(MIRA, &secret), Ok(()));
     let emails = fixture.emails(MIRA);
     assert_eq!((emails.len(), emails[0].value.as_str(), emails[0].verified), (1, NEW_ADDRESS, true));
@@ -57,7 +61,10 @@ fn new_address_applies_once_confirmed_and_the_old_one_is_notified() {
 fn only_the_mailbox_owner_learns_that_an_address_is_taken() {
     let fixture = Fixture::new();
     assert_eq!(fixture.request_email_change(MIRA, "pat@example.org"), Ok(()));
-    assert_eq!(fixture.confirm_email_change(MIRA, &fixture.latest_link_secret()), Err(ConfirmEmailChangeError::AddressTaken));
+    assert_eq!(
+        fixture.confirm_email_change(MIRA, &fixture.latest_link_secret()),
+        Err(ConfirmEmailChangeError::AddressTaken)
+    );
     assert_eq!(fixture.emails(MIRA)[0].value, "mira@example.org");
 }
 
@@ -83,7 +90,8 @@ fn link_is_invalidated_by_a_newer_link_a_new_password_or_expiry() {
 #[test]
 fn requests_are_rate_limited_per_user() {
     let fixture = Fixture::new();
-    let sent = (0..20).filter(|number| fixture.request_email_change(MIRA, &format!("a{number}@new.example")).is_ok()).count();
+    let sent =
+        (0..20).filter(|number| fixture.request_email_change(MIRA, &format!("a{number}@new.example")).is_ok()).count();
     assert_eq!((sent, fixture.request_email_change(MIRA, NEW_ADDRESS)), (5, Err(RequestEmailChangeError::RateLimited)));
     assert_eq!(fixture.request_email_change(PAT, NEW_ADDRESS), Ok(()));
 }
@@ -95,6 +103,10 @@ fn realm_settings_control_whether_users_can_change_their_address() {
     for (fields, language) in [("name", "en"), ("", ""), ("none", "en")] {
         let (editable_fields, mail_language) = (Some(fields.into()), Some(language.into()));
         fixture.update_settings(SettingsPatch { editable_fields, mail_language, ..SettingsPatch::default() });
-        assert_eq!(fixture.request_email_change(MIRA, NEW_ADDRESS), Err(RequestEmailChangeError::NotAllowed), "{fields} {language}");
+        assert_eq!(
+            fixture.request_email_change(MIRA, NEW_ADDRESS),
+            Err(RequestEmailChangeError::NotAllowed),
+            "{fields} {language}"
+        );
     }
 }

@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 use woad_identity::domain::{group, user};
 use woad_identity::group::MembersOfGroup;
 use woad_identity::group_request::GroupRequest;
-use woad_identity::role::{RoleHolder, ManagerGrantsOfGroup};
+use woad_identity::role::{ManagerGrantsOfGroup, RoleHolder};
 use woad_identity::user::Users;
 use woad_identity::{GroupId, RealmId, UserId};
 
@@ -22,7 +22,11 @@ const MAX_APPROVERS_PER_GROUP: usize = 20;
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_approvers(read: &impl Read, realm: &RealmId, request: &GroupRequest) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+pub fn list_approvers(
+    read: &impl Read,
+    realm: &RealmId,
+    request: &GroupRequest,
+) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     match find_join_path(read, realm, request.user()?, request.group()?)? {
         JoinPath::Through(topmost) => list_responsible_users(read, realm, topmost),
         JoinPath::GroupNotFound | JoinPath::AlreadyMember => Ok(Vec::new()),
@@ -31,7 +35,11 @@ pub fn list_approvers(read: &impl Read, realm: &RealmId, request: &GroupRequest)
 
 /// Returns the users responsible for a group: its managers, or else those of its nearest ancestor that has any, or else
 /// the administrators.
-pub(crate) fn list_responsible_users(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+pub(crate) fn list_responsible_users(
+    read: &impl Read,
+    realm: &RealmId,
+    id: GroupId,
+) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     for group in group::load_ancestry(read, realm, id)?.unwrap_or_default() {
         let found = list_active_managers(read, realm, group.key.1)?;
         if !found.is_empty() {
@@ -42,8 +50,13 @@ pub(crate) fn list_responsible_users(read: &impl Read, realm: &RealmId, id: Grou
 }
 
 /// Returns a group's managers who may sign in, whether their role is permanent, temporary or held through a group.
-fn list_active_managers(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
-    let mut user_ids: BTreeSet<UserId> = group::list_managers(read, realm, id)?.into_iter().map(|manager| manager.key.2).collect();
+fn list_active_managers(
+    read: &impl Read,
+    realm: &RealmId,
+    id: GroupId,
+) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+    let mut user_ids: BTreeSet<UserId> =
+        group::list_managers(read, realm, id)?.into_iter().map(|manager| manager.key.2).collect();
     if read.level() >= ClusterLevel::RELEASE_0_3 {
         for assignment in read.all::<ManagerGrantsOfGroup>(&(realm.clone(), id))? {
             match assignment.key.1 {

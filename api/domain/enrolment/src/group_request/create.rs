@@ -7,10 +7,10 @@ use woad_identity::domain;
 use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
 use woad_identity::realm::Realms;
 use woad_identity::text::{InvalidTextError, normalise_multiline};
-use woad_identity::{ErrorClass, TxResult, GroupId, ClassifiedError, RequestId, UserId};
+use woad_identity::{ClassifiedError, ErrorClass, GroupId, RequestId, TxResult, UserId};
 
 use super::join_path::{JoinPath, find_join_path};
-use super::{is_supported, reject, expect_written};
+use super::{expect_written, is_supported, reject};
 
 /// The maximum number of pending requests per user.
 pub const MAX_PENDING: usize = 20;
@@ -69,7 +69,8 @@ pub fn create_request(
     caller: &Caller,
 ) -> TxResult<StoredRecord<GroupRequests>, CreateGroupRequestError> {
     // Operators and clients add users to groups directly.
-    let user_id = caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user's token")))?;
+    let user_id =
+        caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user's token")))?;
     let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user_id))?;
     store(tx, realm, (user_id, group), notes, id, &write_access)
 }

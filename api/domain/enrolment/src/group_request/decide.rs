@@ -4,20 +4,20 @@ use std::time::Duration;
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, WriteAccess, Caller, Permission};
+use woad_identity::access::{self, Caller, Permission, WriteAccess};
 use woad_identity::domain::{self, group as groups, user};
 use woad_identity::group::{self, MembershipError, MembershipPeriod};
 use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
 use woad_identity::realm::Realms;
 use woad_identity::text::{InvalidTextError, normalise_multiline};
 use woad_identity::user::Provenance;
-use woad_identity::{ErrorClass, TxResult, GroupId, RealmId, ClassifiedError, RequestId, UserId};
+use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RequestId, TxResult, UserId};
 
 use super::join_path::{JoinPath, find_join_path};
-use super::{GroupRequestNotFoundError, reject, expect_written};
+use super::{GroupRequestNotFoundError, expect_written, reject};
 use crate::dates::format_last_day;
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
 use crate::forgotten_password::is_available;
-use crate::email::{self, EmailKind, EmailRequest, EmailRecipient};
 
 /// The maximum length of a rejection reason, in characters.
 const MAX_REASON: usize = 1_000;
@@ -108,7 +108,8 @@ pub fn decide(
     let write_access = authorize_decision(tx, &realm.key, (group, join_path), caller)?;
     let (from, to) = (found.row.state()?, decision.state());
     // A user who has joined the group by other means no longer needs a decision.
-    let is_closed = from != GroupRequestState::Pending || (join_path == JoinPath::AlreadyMember && to == GroupRequestState::Rejected);
+    let is_closed = from != GroupRequestState::Pending
+        || (join_path == JoinPath::AlreadyMember && to == GroupRequestState::Rejected);
     if is_closed {
         let from = if from == GroupRequestState::Pending { GroupRequestState::Approved } else { from };
         return reject(DecideGroupRequestError::AlreadyDecided { from, to });

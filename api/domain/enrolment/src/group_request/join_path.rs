@@ -18,7 +18,12 @@ pub(super) enum JoinPath {
 }
 
 /// Returns a user's path into a group.
-pub(super) fn find_join_path(read: &impl Read, realm: &RealmId, user_id: UserId, group_id: GroupId) -> Result<JoinPath, AbortError> {
+pub(super) fn find_join_path(
+    read: &impl Read,
+    realm: &RealmId,
+    user_id: UserId,
+    group_id: GroupId,
+) -> Result<JoinPath, AbortError> {
     let Some(chain) = group::load_ancestry(read, realm, group_id)? else { return Ok(JoinPath::GroupNotFound) };
     let joined: BTreeSet<GroupId> =
         group::list_memberships(read, realm, user_id)?.into_iter().map(|member| member.key.2).collect();

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use raft_store_core::{AbortError, PermissionDenial, Tx, TxDecision};
 use woad_identity::access::{self, Caller, Permission};
 use woad_identity::group::{MembershipError, remove_member};
-use woad_identity::{TxResult, GroupId, RealmId, domain};
+use woad_identity::{GroupId, RealmId, TxResult, domain};
 
 /// An error that prevents a user from leaving a group.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -30,7 +30,8 @@ pub fn leave(
     free_of_cedar_denials: &BTreeSet<GroupId>,
     caller: &Caller,
 ) -> TxResult<(), LeaveGroupError> {
-    let user = caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
+    let user =
+        caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
     access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
     let groups = domain::group::memberships_within(tx, realm, user, group)?;
     if let Some(mandatory) = access::first_mandatory_group(tx, realm, caller, &groups, free_of_cedar_denials)? {

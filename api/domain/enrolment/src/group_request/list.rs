@@ -9,7 +9,7 @@ use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupR
 use woad_identity::realm::Realms;
 use woad_identity::text::fold;
 use woad_identity::user::Users;
-use woad_identity::{ErrorClass, GroupId, RealmId, ClassifiedError, RequestId, UserId};
+use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, RequestId, UserId};
 
 use super::join_path::{JoinPath, find_join_path};
 
@@ -69,12 +69,17 @@ impl ClassifiedError for TooManyGroupRequestsError {
 ///
 /// # Errors
 /// When storage fails.
-pub fn build_view(read: &impl Read, realm: &RealmId, stored: StoredRecord<GroupRequests>) -> Result<Option<ResolvedGroupRequest>, AbortError> {
+pub fn build_view(
+    read: &impl Read,
+    realm: &RealmId,
+    stored: StoredRecord<GroupRequests>,
+) -> Result<Option<ResolvedGroupRequest>, AbortError> {
     let (id, row) = (stored.key.1, stored.row);
     let (Some(user), group) = (user::get(read, realm, row.user()?)?, row.group()?) else { return Ok(None) };
     let Some(group_name) = group::full_name(read, realm, group)? else { return Ok(None) };
     let mut state = row.state()?;
-    if state == GroupRequestState::Pending && find_join_path(read, realm, user.key.1, group)? == JoinPath::AlreadyMember {
+    if state == GroupRequestState::Pending && find_join_path(read, realm, user.key.1, group)? == JoinPath::AlreadyMember
+    {
         state = GroupRequestState::Approved;
     }
     Ok(Some(ResolvedGroupRequest { id, user, group, group_name, state, row }))
@@ -84,15 +89,29 @@ pub fn build_view(read: &impl Read, realm: &RealmId, stored: StoredRecord<GroupR
 ///
 /// # Errors
 /// When storage fails, or the caller's credentials are no longer valid.
-pub fn list_pending(view: &View<'_>, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
+pub fn list_pending(
+    view: &View<'_>,
+    realm: &StoredRecord<Realms>,
+    caller: &Caller,
+) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
     let mut pending = Vec::new();
     for stored in group_request::list_pending(view, &realm.key)? {
         if let JoinPath::Through(topmost) = find_join_path(view, &realm.key, stored.row.user()?, stored.row.group()?)? {
             pending.push((topmost, stored));
         }
     }
-    let permitted = check_permissions(view, &realm.key, caller, pending.iter().map(|(topmost, _)| *topmost), Permission::ManageGroup)?;
-    Ok(pending.into_iter().filter(|(topmost, _)| permitted.get(topmost) == Some(&true)).map(|(_, stored)| stored).collect())
+    let permitted = check_permissions(
+        view,
+        &realm.key,
+        caller,
+        pending.iter().map(|(topmost, _)| *topmost),
+        Permission::ManageGroup,
+    )?;
+    Ok(pending
+        .into_iter()
+        .filter(|(topmost, _)| permitted.get(topmost) == Some(&true))
+        .map(|(_, stored)| stored)
+        .collect())
 }
 
 /// Returns, for each of these groups, whether the caller has this permission on it. Each group is checked once.
@@ -114,7 +133,12 @@ fn check_permissions(
 ///
 /// # Errors
 /// When storage fails, or the caller's credentials are no longer valid.
-pub fn list_own(read: &impl Read, realm: &RealmId, user: UserId, caller: &Caller) -> Result<Vec<ResolvedGroupRequest>, AbortError> {
+pub fn list_own(
+    read: &impl Read,
+    realm: &RealmId,
+    user: UserId,
+    caller: &Caller,
+) -> Result<Vec<ResolvedGroupRequest>, AbortError> {
     if access::check_permissions(read, realm, caller, &[Permission::ReadUserGroups(user)])? != [true] {
         return Ok(Vec::new());
     }
@@ -123,7 +147,11 @@ pub fn list_own(read: &impl Read, realm: &RealmId, user: UserId, caller: &Caller
     build_views(read, realm, found)
 }
 
-fn build_views(read: &impl Read, realm: &RealmId, found: Vec<StoredRecord<GroupRequests>>) -> Result<Vec<ResolvedGroupRequest>, AbortError> {
+fn build_views(
+    read: &impl Read,
+    realm: &RealmId,
+    found: Vec<StoredRecord<GroupRequests>>,
+) -> Result<Vec<ResolvedGroupRequest>, AbortError> {
     found.into_iter().filter_map(|request| build_view(read, realm, request).transpose()).collect()
 }
 
@@ -132,8 +160,14 @@ fn build_views(read: &impl Read, realm: &RealmId, found: Vec<StoredRecord<GroupR
 ///
 /// # Errors
 /// When the caller may not see the request, or storage fails.
-pub fn find_request(read: &impl Read, realm: &RealmId, id: RequestId, caller: &Caller) -> Result<Option<ResolvedGroupRequest>, AbortError> {
-    let found = group_request::get(read, realm, id)?.map(|request| build_view(read, realm, request)).transpose()?.flatten();
+pub fn find_request(
+    read: &impl Read,
+    realm: &RealmId,
+    id: RequestId,
+    caller: &Caller,
+) -> Result<Option<ResolvedGroupRequest>, AbortError> {
+    let found =
+        group_request::get(read, realm, id)?.map(|request| build_view(read, realm, request)).transpose()?.flatten();
     let mut sufficient = vec![Permission::ReadRegistrations];
     if let Some(found) = &found {
         sufficient.push(Permission::ReadGroup(found.group));
@@ -175,7 +209,9 @@ pub fn list(
         filter.state.is_none_or(|state| state == request.state)
             && group_name.as_ref().is_none_or(|name| *name == fold::group_name(&request.group_name))
     });
-    let sort_key = |request: &ResolvedGroupRequest| (fold::user_name(&request.user.row.user_name), request.group_name.clone(), request.row.created_ms);
+    let sort_key = |request: &ResolvedGroupRequest| {
+        (fold::user_name(&request.user.row.user_name), request.group_name.clone(), request.row.created_ms)
+    };
     found.sort_by_cached_key(sort_key);
     Ok(Ok(found))
 }
@@ -210,8 +246,10 @@ fn filter_visible(
         return Ok(found);
     }
     let (caller_id, sees_own) = (caller.user_id(), granted.get(1) == Some(&true));
-    let can_read_group = check_permissions(view, realm, caller, found.iter().map(|request| request.group), Permission::ReadGroup)?;
-    let can_see =
-        |request: &ResolvedGroupRequest| (sees_own && caller_id == Some(request.user.key.1)) || can_read_group.get(&request.group) == Some(&true);
+    let can_read_group =
+        check_permissions(view, realm, caller, found.iter().map(|request| request.group), Permission::ReadGroup)?;
+    let can_see = |request: &ResolvedGroupRequest| {
+        (sees_own && caller_id == Some(request.user.key.1)) || can_read_group.get(&request.group) == Some(&true)
+    };
     Ok(found.into_iter().filter(can_see).collect())
 }

@@ -3,13 +3,13 @@
 //! Joining a group also joins all its ancestors. The approvers are therefore those who may add members to the topmost
 //! group that the user is not in yet: its managers, the managers of its ancestors, and callers who provision users.
 
+mod approvers;
 mod create;
 mod decide;
-mod approvers;
+mod join_path;
 mod leave;
 mod list;
 mod remind;
-mod join_path;
 mod withdraw;
 
 #[cfg(test)]
@@ -17,19 +17,22 @@ pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
 
-pub use create::{CreateGroupRequestError, MAX_NOTES, MAX_PENDING, create_request, import_request};
-pub use decide::{DecideGroupRequestError, GroupRequestDecision, decide};
 pub use approvers::list_approvers;
 pub(crate) use approvers::list_responsible_users;
+pub use create::{CreateGroupRequestError, MAX_NOTES, MAX_PENDING, create_request, import_request};
+pub use decide::{DecideGroupRequestError, GroupRequestDecision, decide};
 pub use leave::{LeaveGroupError, leave};
-pub use list::{GroupRequestFilter, MAX_LISTED, ResolvedGroupRequest, TooManyGroupRequestsError, list, find_request, list_own, build_view, list_pending};
+pub use list::{
+    GroupRequestFilter, MAX_LISTED, ResolvedGroupRequest, TooManyGroupRequestsError, build_view, find_request, list,
+    list_own, list_pending,
+};
 pub use remind::{REMINDER_AGE, list_due, send_reminders};
 pub use withdraw::withdraw;
 
 use raft_store_core::{AbortError, Read, Table as _, TxDecision};
 use woad_identity::group_request::GroupRequests;
 use woad_identity::user::User;
-use woad_identity::{ErrorClass, TxResult, ClassifiedError};
+use woad_identity::{ClassifiedError, ErrorClass, TxResult};
 
 use crate::email;
 

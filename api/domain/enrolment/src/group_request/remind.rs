@@ -10,13 +10,13 @@ use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupR
 use woad_identity::realm::Realms;
 use woad_identity::{RequestId, outbox};
 
-use super::display_name;
 use super::approvers::list_approvers;
+use super::display_name;
 use super::join_path::{JoinPath, find_join_path};
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
 use crate::forgotten_password::is_available;
-use crate::email::{self, EmailKind, EmailRequest, EmailRecipient};
-use crate::recipients::approver_recipients;
 use crate::message_id::derive_randomness;
+use crate::recipients::approver_recipients;
 
 /// How long a request is pending before its approvers are reminded, and the interval between reminders.
 pub const REMINDER_AGE: Duration = Duration::from_secs(3 * 86_400);
@@ -40,11 +40,14 @@ const fn to_millis(duration: Duration) -> u64 {
 pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<RequestId>, AbortError> {
     let (now, pending) = (view.now().0, group_request::list_pending(view, &realm.key)?);
     let can_remind = is_available(&realm.row)
-        && !pending.iter().any(|request| request.row.reminded_ms + to_millis(MIN_INTERVAL) > now && request.row.reminded_ms != 0);
+        && !pending
+            .iter()
+            .any(|request| request.row.reminded_ms + to_millis(MIN_INTERVAL) > now && request.row.reminded_ms != 0);
     let (mut due, mut overdue) = (Vec::new(), Vec::new());
     for request in pending {
         let since = request.row.created_ms.max(request.row.reminded_ms);
-        if !matches!(find_join_path(view, &realm.key, request.row.user()?, request.row.group()?)?, JoinPath::Through(_)) {
+        if !matches!(find_join_path(view, &realm.key, request.row.user()?, request.row.group()?)?, JoinPath::Through(_))
+        {
             due.push(request.key.1);
         } else if can_remind && since + to_millis(REMINDER_AGE) <= now {
             overdue.push((since, request.key.1));
@@ -97,7 +100,11 @@ pub fn send_reminders(
                 let approvers = list_approvers(tx, &realm.key, &found.row)?;
                 let recipients = if approvers.is_empty() { Vec::new() } else { approver_recipients(realm, &approvers) };
                 for recipient in recipients.into_iter().take(BATCH_SIZE) {
-                    by_recipient.entry(recipient.address.clone()).or_insert_with(|| (recipient, Vec::new())).1.push(line.clone());
+                    by_recipient
+                        .entry(recipient.address.clone())
+                        .or_insert_with(|| (recipient, Vec::new()))
+                        .1
+                        .push(line.clone());
                 }
                 GroupRequest { reminded_ms: now, ..found.row }
             }

@@ -4,7 +4,7 @@ use std::ops::Deref;
 
 use raft_store_core::StoredRecord;
 use woad_identity::access::Caller;
-use woad_identity::group::{self, NewGroup, MembershipPeriod};
+use woad_identity::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::realm::{self, RealmPatch, Realms, SettingsPatch};
 use woad_identity::session;
 use woad_identity::user::{self, Authority, Provenance};

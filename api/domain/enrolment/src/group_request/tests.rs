@@ -9,7 +9,7 @@ use woad_identity::outbox::{self, MessageContent, MessageKind, MessageState};
 use woad_identity::{GroupId, RequestId, UserId, group};
 use woad_test_realm::vo;
 
-use super::testing::{ADA, CMS, UNMANAGED, MAX, MIRA, PAT, PETRA, PROD, Fixture};
+use super::testing::{ADA, CMS, Fixture, MAX, MIRA, PAT, PETRA, PROD, UNMANAGED};
 use super::*;
 
 const DAY: Duration = Duration::from_secs(86_400);
@@ -17,9 +17,15 @@ const APPROVE: GroupRequestDecision = GroupRequestDecision::Approve { ends_ms: N
 
 impl Fixture {
     fn request_membership(&self, user: UserId, group: GroupId) -> Result<RequestId, CreateGroupRequestError> {
-        let (realm, caller, id) =
-            (self.realm_row(), self.session_caller(user), RequestId([&self.random()[..], &[7; 6]].concat().try_into().unwrap()));
-        self.memory.run(|tx| create_request(tx, &realm, group, "I work there.", id, &caller)).unwrap().map(|stored| stored.key.1)
+        let (realm, caller, id) = (
+            self.realm_row(),
+            self.session_caller(user),
+            RequestId([&self.random()[..], &[7; 6]].concat().try_into().unwrap()),
+        );
+        self.memory
+            .run(|tx| create_request(tx, &realm, group, "I work there.", id, &caller))
+            .unwrap()
+            .map(|stored| stored.key.1)
     }
 
     fn decide(
@@ -35,7 +41,8 @@ impl Fixture {
 
     fn pending_for(&self, actor: UserId) -> Vec<RequestId> {
         let (realm, caller) = (self.realm_row(), self.session_caller(actor));
-        let found: Vec<StoredRecord<GroupRequests>> = self.memory.with_view(|view| list_pending(view, &realm, &caller)).unwrap();
+        let found: Vec<StoredRecord<GroupRequests>> =
+            self.memory.with_view(|view| super::list_pending(view, &realm, &caller)).unwrap();
         found.into_iter().map(|request| request.key.1).collect()
     }
 
@@ -50,7 +57,10 @@ impl Fixture {
 
     /// Returns the recipient and kind of each email, oldest first.
     fn email_summaries(&self) -> Vec<String> {
-        let all = self.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system())).unwrap();
+        let all = self
+            .memory
+            .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
+            .unwrap();
         all.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
     }
 
@@ -76,15 +86,22 @@ fn manager_approves_a_membership_request() {
     let fixture = Fixture::new();
     let id = fixture.request_membership(MIRA, CMS).unwrap();
     assert_eq!(fixture.request_membership(MIRA, CMS), Err(CreateGroupRequestError::AlreadyRequested));
-    assert_eq!((fixture.pending_for(MAX), fixture.pending_for(ADA), fixture.pending_for(PAT)), (vec![id], vec![id], vec![]));
+    assert_eq!(
+        (fixture.pending_for(MAX), fixture.pending_for(ADA), fixture.pending_for(PAT)),
+        (vec![id], vec![id], vec![])
+    );
     for other in [PAT, MIRA, PETRA] {
-        assert!(matches!(fixture.decide(other, id, &APPROVE), Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
+        assert!(matches!(
+            fixture.decide(other, id, &APPROVE),
+            Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))
+        ));
     }
     assert_eq!(fixture.decide(MAX, id, &APPROVE).unwrap(), Ok(GroupRequestState::Approved));
     assert!(fixture.is_group_member(MIRA, CMS));
     assert_eq!(fixture.email_summaries(), ["mira@example.org group-approved"]);
     assert_eq!(fixture.request_membership(MIRA, CMS), Err(CreateGroupRequestError::AlreadyMember));
-    let again = DecideGroupRequestError::AlreadyDecided { from: GroupRequestState::Approved, to: GroupRequestState::Rejected };
+    let again =
+        DecideGroupRequestError::AlreadyDecided { from: GroupRequestState::Approved, to: GroupRequestState::Rejected };
     assert_eq!(fixture.decide(MAX, id, &rejection("late")).unwrap(), Err(again), "decisions are final");
     assert_eq!(fixture.pending_for(MAX), []);
 }
@@ -97,7 +114,11 @@ fn rejected_user_is_told_the_reason_and_can_request_again() {
     assert_eq!(fixture.decide(MAX, id, &rejection("Only the shift crew.")).unwrap(), Ok(GroupRequestState::Rejected));
     assert!(!fixture.is_group_member(MIRA, CMS));
     let system = Caller::system();
-    let email = fixture.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 1, &system)).unwrap().remove(0);
+    let email = fixture
+        .memory
+        .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 1, &system))
+        .unwrap()
+        .remove(0);
     let said = fixture.memory.with_view(|view| outbox::load_entry(view, &email.key, &system)).unwrap().unwrap().content;
     assert!(matches!(said, Some(MessageContent::Email(email)) if email.text.contains("\nOnly the shift crew.\n")));
     assert!(fixture.request_membership(MIRA, CMS).is_ok());
@@ -130,7 +151,10 @@ fn approved_membership_can_have_an_expiry() {
     let fixture = Fixture::new();
     let id = fixture.request_membership(MIRA, CMS).unwrap();
     let past = GroupRequestDecision::Approve { ends_ms: Some(1) };
-    assert_eq!(fixture.decide(MAX, id, &past).unwrap(), Err(DecideGroupRequestError::Membership(group::MembershipError::EmptyPeriod)));
+    assert_eq!(
+        fixture.decide(MAX, id, &past).unwrap(),
+        Err(DecideGroupRequestError::Membership(group::MembershipError::EmptyPeriod))
+    );
     let ends_ms = woad_test_realm::NOW_MS + 86_400_000;
     fixture.decide(MAX, id, &GroupRequestDecision::Approve { ends_ms: Some(ends_ms) }).unwrap().unwrap();
     assert_eq!(fixture.read_as_system(|seen| seen.membership(MIRA, CMS)).unwrap().row.ends_ms, ends_ms);
@@ -149,9 +173,17 @@ fn members_see_their_own_requests_and_managers_those_for_their_groups() {
     assert_eq!(fixture.visible_to(PETRA, &any), ["pat cms/prod pending"]);
     assert_eq!(fixture.visible_to(ADA, &any).len(), 4);
     let of = |name: &str| GroupRequestFilter { user_name: Some(name.into()), ..GroupRequestFilter::default() };
-    assert_eq!(fixture.visible_to(ADA, &of("ADA")), ["ada free pending"], "an administrator is a member like all others");
+    assert_eq!(
+        fixture.visible_to(ADA, &of("ADA")),
+        ["ada free pending"],
+        "an administrator is a member like all others"
+    );
     assert_eq!(fixture.visible_to(MIRA, &of("pat")), [""; 0]);
-    let free = GroupRequestFilter { group_name: Some("Free".into()), state: Some(GroupRequestState::Pending), ..GroupRequestFilter::default() };
+    let free = GroupRequestFilter {
+        group_name: Some("Free".into()),
+        state: Some(GroupRequestState::Pending),
+        ..GroupRequestFilter::default()
+    };
     assert_eq!(fixture.visible_to(ADA, &free), ["ada free pending", "mira free pending"]);
     let approved = GroupRequestFilter { state: Some(GroupRequestState::Approved), ..GroupRequestFilter::default() };
     fixture.join(PAT, PROD, None);
@@ -197,7 +229,15 @@ fn one_reminder_covers_all_pending_requests() {
     fixture.advance_time(DAY * 2);
     fixture.join(MIRA, CMS, None);
     assert_eq!(fixture.run_reminders(), 1);
-    assert_eq!(fixture.visible_to(MAX, &GroupRequestFilter { state: Some(GroupRequestState::Approved), ..GroupRequestFilter::default() }).len(), 1);
+    assert_eq!(
+        fixture
+            .visible_to(
+                MAX,
+                &GroupRequestFilter { state: Some(GroupRequestState::Approved), ..GroupRequestFilter::default() }
+            )
+            .len(),
+        1
+    );
 }
 
 #[test]
@@ -206,7 +246,8 @@ fn every_request_in_a_large_backlog_gets_a_reminder() {
     for n in 0..160_u8 {
         let (user, group) = (vec![n; 16], CMS.0.to_vec());
         let state = GroupRequestState::Pending.stored();
-        let row = GroupRequest { person: user, group, state, created_ms: woad_test_realm::NOW_MS, ..GroupRequest::default() };
+        let row =
+            GroupRequest { person: user, group, state, created_ms: woad_test_realm::NOW_MS, ..GroupRequest::default() };
         fixture.commit(|tx| {
             tx.put::<GroupRequests>((vo(), RequestId([n; 16])), row.clone()).unwrap().unwrap();
         });
@@ -230,5 +271,9 @@ fn members_can_leave_a_group_together_with_its_subgroups() {
     for _ in 0..2 {
         fixture.run_operation(|tx| leave(tx, &vo(), CMS, &[CMS, PROD].into(), &mira));
     }
-    assert!(!fixture.is_group_member(MIRA, CMS) && !fixture.is_group_member(MIRA, PROD) && fixture.is_group_member(PAT, PROD));
+    assert!(
+        !fixture.is_group_member(MIRA, CMS)
+            && !fixture.is_group_member(MIRA, PROD)
+            && fixture.is_group_member(PAT, PROD)
+    );
 }

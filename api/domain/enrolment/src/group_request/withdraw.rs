@@ -4,7 +4,7 @@ use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller, Permission};
 use woad_identity::group_request::{self, GroupRequestState, GroupRequests};
-use woad_identity::{TxResult, RealmId, RequestId, domain};
+use woad_identity::{RealmId, RequestId, TxResult, domain};
 
 use super::decide::authorize_decision;
 use super::join_path::find_join_path;
@@ -15,7 +15,12 @@ use super::{GroupRequestNotFoundError, reject};
 ///
 /// # Errors
 /// Inner: [`GroupRequestNotFoundError`].
-pub fn withdraw(tx: &mut Tx<'_>, realm: &RealmId, id: RequestId, caller: &Caller) -> TxResult<(), GroupRequestNotFoundError> {
+pub fn withdraw(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: RequestId,
+    caller: &Caller,
+) -> TxResult<(), GroupRequestNotFoundError> {
     let Some(found) = group_request::get(tx, realm, id)? else {
         access::authorize(tx, realm, caller, Permission::Provision)?;
         return reject(GroupRequestNotFoundError);

@@ -75,7 +75,12 @@ pub fn accept(
         _ => {}
     }
     let now = tx.now();
-    let row = Invitation { claimant: id.0.to_vec(), claimed_ms: now.0, ends_ms: approval_deadline(now).0, ..found.row.clone() };
+    let row = Invitation {
+        claimant: id.0.to_vec(),
+        claimed_ms: now.0,
+        ends_ms: approval_deadline(now).0,
+        ..found.row.clone()
+    };
     // Cannot fail with `Taken`: the invitation keeps its token.
     let _ = tx.put::<Invitations>(found.key.clone(), row)?;
     request_approval(tx, realm, &found, id, random)?;

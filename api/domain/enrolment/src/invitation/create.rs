@@ -8,7 +8,7 @@ use woad_identity::invitation::{self, Invitation, Invitations};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
 use woad_identity::text::{to_single_line, trim};
-use woad_identity::{ErrorClass, TxResult, GroupId, InvitationId, ClassifiedError};
+use woad_identity::{ClassifiedError, ErrorClass, GroupId, InvitationId, TxResult};
 
 use super::InvitationNotFoundError;
 use super::notifications::send_invitation;

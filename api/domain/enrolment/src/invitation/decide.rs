@@ -2,11 +2,11 @@
 
 use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, WriteAccess, Caller};
+use woad_identity::access::{self, Caller, WriteAccess};
 use woad_identity::domain::{self, user};
 use woad_identity::invitation::{self, Invitation, Invitations};
 use woad_identity::realm::Realms;
-use woad_identity::{TxResult, InvitationId, RealmId, UserId};
+use woad_identity::{InvitationId, RealmId, TxResult, UserId};
 
 use super::fulfil::fulfil;
 use super::notifications::notify_claimant;
@@ -16,7 +16,12 @@ use super::{InvitationNotFoundError, not_found};
 ///
 /// # Errors
 /// Inner: [`InvitationNotFoundError`].
-pub fn revoke(tx: &mut Tx<'_>, realm: &RealmId, id: InvitationId, caller: &Caller) -> TxResult<(), InvitationNotFoundError> {
+pub fn revoke(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: InvitationId,
+    caller: &Caller,
+) -> TxResult<(), InvitationNotFoundError> {
     let Some(found) = invitation::get(tx, realm, id)? else { return not_found() };
     let write_access = access::authorize_admission(tx, realm, &found.row.groups()?, caller)?;
     tx.delete::<Invitations>(&found.key)?;
@@ -42,7 +47,13 @@ pub fn approve_claim(
     woad_identity::group::authorize_add_member(tx, &realm.key, claimant, &found.row.groups()?, caller)?;
     fulfil(tx, &found, claimant, caller)?;
     notify_claimant(tx, realm, &found, claimant, random)?;
-    domain::record_event(tx, &write_access, "invitation.allow", &id.to_string(), json!({ "user": claimant.to_string() }))?;
+    domain::record_event(
+        tx,
+        &write_access,
+        "invitation.allow",
+        &id.to_string(),
+        json!({ "user": claimant.to_string() }),
+    )?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -50,12 +61,23 @@ pub fn approve_claim(
 ///
 /// # Errors
 /// Inner: [`InvitationNotFoundError`], also if the invitation has no claimant.
-pub fn reject_claim(tx: &mut Tx<'_>, realm: &RealmId, id: InvitationId, caller: &Caller) -> TxResult<(), InvitationNotFoundError> {
+pub fn reject_claim(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: InvitationId,
+    caller: &Caller,
+) -> TxResult<(), InvitationNotFoundError> {
     let Some((found, claimant, write_access)) = find_claimed(tx, realm, id, caller)? else { return not_found() };
     let row = Invitation { claimant: Vec::new(), claimed_ms: 0, ends_ms: found.row.link_ends_ms, ..found.row };
     // Cannot fail with `Taken`: the invitation keeps its token.
     let _ = tx.put::<Invitations>(found.key, row)?;
-    domain::record_event(tx, &write_access, "invitation.turn_down", &id.to_string(), json!({ "user": claimant.to_string() }))?;
+    domain::record_event(
+        tx,
+        &write_access,
+        "invitation.turn_down",
+        &id.to_string(),
+        json!({ "user": claimant.to_string() }),
+    )?;
     Ok(TxDecision::Commit(Ok(())))
 }
 

@@ -8,7 +8,7 @@ use woad_identity::access::{self, Caller};
 use woad_identity::domain::{group, user};
 use woad_identity::invitation::{self, Invitations};
 use woad_identity::opaque::TokenHash;
-use woad_identity::outbox::{OutboxMessage, Outbox};
+use woad_identity::outbox::{Outbox, OutboxMessage};
 use woad_identity::realm::Realms;
 use woad_identity::user::User;
 use woad_identity::{RealmId, UserId};
@@ -58,7 +58,11 @@ impl ResolvedInvitation {
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_by_token(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Option<ResolvedInvitation>, AbortError> {
+pub fn find_by_token(
+    read: &impl Read,
+    realm: &RealmId,
+    token: &TokenHash,
+) -> Result<Option<ResolvedInvitation>, AbortError> {
     invitation::find_by_token(read, realm, token)?.map(|found| ResolvedInvitation::new(read, found)).transpose()
 }
 
@@ -75,7 +79,11 @@ pub fn can_invite_to_any_group(read: &impl Read, realm: &RealmId, caller: &Calle
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_invitable_groups(read: &impl Read, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<Vec<OfferedGroup>, AbortError> {
+pub fn list_invitable_groups(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    caller: &Caller,
+) -> Result<Vec<OfferedGroup>, AbortError> {
     let mut invitable = Vec::new();
     for group in list_offered_groups(read, realm)? {
         if access::can_admit(read, &realm.key, &[group.id], caller)? {
@@ -89,7 +97,11 @@ pub fn list_invitable_groups(read: &impl Read, realm: &StoredRecord<Realms>, cal
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(view: &View<'_>, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<Vec<ResolvedInvitation>, AbortError> {
+pub fn list(
+    view: &View<'_>,
+    realm: &StoredRecord<Realms>,
+    caller: &Caller,
+) -> Result<Vec<ResolvedInvitation>, AbortError> {
     // Check each combination of groups only once.
     let mut permission_cache: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
     let mut views = Vec::new();

@@ -6,8 +6,8 @@
 //! addresses and decides. Opening the link changes nothing.
 
 mod accept;
-mod decide;
 mod create;
+mod decide;
 mod fulfil;
 mod list;
 mod notifications;
@@ -17,14 +17,14 @@ mod register;
 mod tests;
 
 pub use accept::{AcceptOutcome, accept, has_email};
-pub use decide::{approve_claim, reject_claim, revoke};
 pub use create::{InviteError, MAX_GROUPS, NewInvitation, create, resend};
-pub use list::{ResolvedInvitation, list_invitable_groups, can_invite_to_any_group, list, find_by_token};
+pub use decide::{approve_claim, reject_claim, revoke};
+pub use list::{ResolvedInvitation, can_invite_to_any_group, find_by_token, list, list_invitable_groups};
 pub use notifications::LINK_LIFETIME;
 pub use register::{InviteeRegistrationError, InviteeRegistrationOutcome, register};
 
 use raft_store_core::TxDecision;
-use woad_identity::{ErrorClass, TxResult, ClassifiedError};
+use woad_identity::{ClassifiedError, ErrorClass, TxResult};
 
 /// The invitation does not exist, no longer exists, or is not awaiting a decision. Callers are not told which.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

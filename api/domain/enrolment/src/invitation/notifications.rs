@@ -11,8 +11,8 @@ use woad_identity::realm::Realms;
 use woad_identity::{GroupId, InvitationId, RealmId, UserId, access};
 
 use super::fulfil::groups_to_join;
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, LinkRandomness};
 use crate::group_request::{display_name, list_responsible_users};
-use crate::email::{self, LinkRandomness, EmailKind, EmailRequest, EmailRecipient};
 
 /// The lifetime of the link: long enough to cover holidays and a mail server outage of several days.
 pub const LINK_LIFETIME: Duration = Duration::from_secs(7 * 86_400);
@@ -26,7 +26,8 @@ pub(super) fn send_invitation(
     randomness: &LinkRandomness,
 ) -> Result<Result<StoredRecord<Invitations>, OutboxError>, AbortError> {
     let expires_at = tx.now().plus_ms(u64::try_from(LINK_LIFETIME.as_millis()).unwrap_or(u64::MAX));
-    let recipient = EmailRecipient { address: row.email.clone(), name: row.name.clone(), language: row.language.clone() };
+    let recipient =
+        EmailRecipient { address: row.email.clone(), name: row.name.clone(), language: row.language.clone() };
     let email_request = EmailRequest {
         kind: EmailKind::Invitation,
         recipient: &recipient,
@@ -59,7 +60,12 @@ pub(super) fn send_invitation(
 
 /// Finds a user who can approve a member's use of an invitation: the inviter, or else a manager of the group or an
 /// ancestor, or else an administrator. Returns `None` for an operator's invitation.
-fn find_approver(view: &View<'_>, realm: &RealmId, invitation: &Invitation, claimant: UserId) -> Result<Option<EmailRecipient>, AbortError> {
+fn find_approver(
+    view: &View<'_>,
+    realm: &RealmId,
+    invitation: &Invitation,
+    claimant: UserId,
+) -> Result<Option<EmailRecipient>, AbortError> {
     let Some(inviter) = invitation.inviter()? else { return Ok(None) };
     let mut candidates = Vec::from_iter(user::get(view, realm, inviter)?);
     let groups = invitation.groups()?.first().map(|id| group::load_ancestry(view, realm, *id)).transpose()?.flatten();
@@ -87,8 +93,11 @@ pub(super) fn request_approval(
 ) -> Result<(), AbortError> {
     // Claims to an operator's invitation go to the realm's shared mailbox for requests.
     let shared_mailbox = || EmailRecipient { address: realm.row.requests_mail.clone(), ..EmailRecipient::default() };
-    let recipient = find_approver(tx.unguarded(), &realm.key, &invitation.row, claimant)?.unwrap_or_else(shared_mailbox);
-    let Some(user) = user::get(tx, &realm.key, claimant)?.filter(|_| !recipient.address.is_empty()) else { return Ok(()) };
+    let recipient =
+        find_approver(tx.unguarded(), &realm.key, &invitation.row, claimant)?.unwrap_or_else(shared_mailbox);
+    let Some(user) = user::get(tx, &realm.key, claimant)?.filter(|_| !recipient.address.is_empty()) else {
+        return Ok(());
+    };
     let email_request = EmailRequest {
         kind: EmailKind::InvitationClaimed,
         recipient: &recipient,
@@ -115,7 +124,8 @@ pub(super) fn notify_claimant(
     claimant: UserId,
     random: [u8; 10],
 ) -> Result<(), AbortError> {
-    let Some(recipient) = user::get(tx, &realm.key, claimant)?.and_then(|user| EmailRecipient::from_user(&user.row)) else {
+    let Some(recipient) = user::get(tx, &realm.key, claimant)?.and_then(|user| EmailRecipient::from_user(&user.row))
+    else {
         return Ok(());
     };
     let email_request = EmailRequest {

@@ -6,12 +6,12 @@ use woad_identity::invitation::{self, Invitation, Invitations};
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
 use woad_identity::text::{mailbox, trim};
-use woad_identity::{Caller, ErrorClass, TxResult, ClassifiedError, RequestId, UserId};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult, UserId};
 
 use super::InvitationNotFoundError;
 use super::accept::approval_deadline;
 use crate::email::LinkRandomness;
-use crate::registration::{self, CreateAccountError, AdmitError, SubmitRegistrationError, NewRegistration};
+use crate::registration::{self, AdmitError, CreateAccountError, NewRegistration, SubmitRegistrationError};
 
 /// The result of submitting an invitee's registration form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,7 +84,9 @@ pub fn register(
     let is_invited = mailbox::is_same(trim(&new.email), &found.row.email);
     if is_invited && access::is_invitation_authorized(tx, &realm.key, &found.row, None)? {
         let admitted = registration::admit(tx, realm, &new, id, user_id, randomness, caller)?;
-        return Ok(admitted.map(|result| result.map(|_| InviteeRegistrationOutcome::Admitted).map_err(InviteeRegistrationError::from)));
+        return Ok(admitted.map(|result| {
+            result.map(|_| InviteeRegistrationOutcome::Admitted).map_err(InviteeRegistrationError::from)
+        }));
     }
     let applied = registration::submit(tx, realm, &new, id, user_id, randomness, caller)?;
     if let TxDecision::Commit(Ok(_)) = &applied {
@@ -93,5 +95,7 @@ pub fn register(
         // Cannot fail with `Taken`: the invitation keeps its token.
         let _ = tx.put::<Invitations>(found.key, row)?;
     }
-    Ok(applied.map(|result| result.map(|_| InviteeRegistrationOutcome::AwaitingApproval).map_err(InviteeRegistrationError::from)))
+    Ok(applied.map(|result| {
+        result.map(|_| InviteeRegistrationOutcome::AwaitingApproval).map_err(InviteeRegistrationError::from)
+    }))
 }

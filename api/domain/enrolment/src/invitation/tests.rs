@@ -12,8 +12,8 @@ use woad_identity::{GroupId, InvitationId, UserId, user};
 use woad_test_realm::vo;
 
 use super::*;
-use crate::group_request::testing::{ADA, CMS, UNMANAGED, MAX, MIRA, PAT, PETRA, PROD, Fixture};
 use crate::email::LinkRandomness;
+use crate::group_request::testing::{ADA, CMS, Fixture, MAX, MIRA, PAT, PETRA, PROD, UNMANAGED};
 
 const BERT: &str = "bert@example.org";
 
@@ -65,7 +65,10 @@ impl Fixture {
 
     /// Returns the recipient and kind of each email, oldest first.
     fn sent_emails(&self) -> Vec<String> {
-        let all = self.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system())).unwrap();
+        let all = self
+            .memory
+            .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
+            .unwrap();
         all.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
     }
 
@@ -117,7 +120,11 @@ fn second_claimant_of_a_forwarded_invitation_has_to_wait() {
     let fixture = new_fixture();
     let (stored, link) = fixture.invite(&fixture.session_caller(MAX), BERT, &[CMS]).unwrap().unwrap();
     let outcomes = (fixture.accept(&link, MIRA), fixture.accept(&link, PAT));
-    assert_eq!(outcomes, (Ok(AcceptOutcome::ApprovalRequested), Ok(AcceptOutcome::ClaimedByOther)), "the inviter's yes is for whom they see");
+    assert_eq!(
+        outcomes,
+        (Ok(AcceptOutcome::ApprovalRequested), Ok(AcceptOutcome::ClaimedByOther)),
+        "the inviter's yes is for whom they see"
+    );
     let caller = fixture.session_caller(MAX);
     fixture.run_operation(|tx| reject_claim(tx, &vo(), stored.key.1, &caller));
     assert_eq!(fixture.accept(&link, PAT), Ok(AcceptOutcome::ApprovalRequested));
@@ -169,7 +176,14 @@ fn managers_can_invite_to_the_groups_offered_at_registration() {
         let invited = fixture.invite(&fixture.session_caller(actor), BERT, groups);
         assert_eq!(invited.is_ok_and(|invited| invited.is_ok()), is_permitted, "{actor} {groups:?}");
     }
-    assert_eq!((fixture.count_invitations_visible_to(ADA), fixture.count_invitations_visible_to(MAX), fixture.count_invitations_visible_to(PAT)), (3, 1, 0));
+    assert_eq!(
+        (
+            fixture.count_invitations_visible_to(ADA),
+            fixture.count_invitations_visible_to(MAX),
+            fixture.count_invitations_visible_to(PAT)
+        ),
+        (3, 1, 0)
+    );
     let offered = |actor| {
         let (realm, caller) = (fixture.realm_row(), fixture.session_caller(actor));
         fixture.memory.with_view(|view| list_invitable_groups(view, &realm, &caller)).unwrap().len()
@@ -191,7 +205,11 @@ fn invalid_email_address_gets_no_invitation() {
     let fixture = new_fixture();
     for bad in ["", "bert", "bert@example.org, eve@example.org"] {
         let invited = fixture.invite(&fixture.session_caller(ADA), bad, &[]).unwrap();
-        assert_eq!(invited.unwrap_err(), InviteError::Outbox(woad_identity::outbox::OutboxError::InvalidEmailAddress), "{bad}");
+        assert_eq!(
+            invited.unwrap_err(),
+            InviteError::Outbox(woad_identity::outbox::OutboxError::InvalidEmailAddress),
+            "{bad}"
+        );
     }
     assert_eq!(fixture.sent_emails(), [""; 0]);
 }
@@ -203,7 +221,8 @@ fn a_member_with_several_addresses_joins_by_any() {
     let emails = vec![email("mira@example.org", true), email("mv@lab.example", false)];
     let patch = UserPatch { emails: Some(emails), ..UserPatch::default() };
     let realm = fixture.realm_row();
-    fixture.run_operation(|tx| user::update(tx, &realm, MIRA, &patch, None, Provenance::Administrator, &Caller::system()));
+    fixture
+        .run_operation(|tx| user::update(tx, &realm, MIRA, &patch, None, Provenance::Administrator, &Caller::system()));
     let (_, link) = fixture.invite(&fixture.session_caller(ADA), "MV@lab.example", &[UNMANAGED]).unwrap().unwrap();
     assert_eq!(fixture.accept(&link, MIRA), Ok(AcceptOutcome::Joined));
 }
@@ -218,7 +237,8 @@ fn an_invitation_verifies_only_the_mailbox_that_it_was_sent_to() {
     };
     let (realm, link, stranger) = (fixture.realm_row(), fixture.link_randomness(), Caller::anonymous(None, "r"));
     let ids = (woad_identity::RequestId([7; 16]), UserId([7; 16]));
-    let registered = fixture.run_operation(|tx| register(tx, &realm, &invitation.token.hash(), &new, ids, &link, &stranger));
+    let registered =
+        fixture.run_operation(|tx| register(tx, &realm, &invitation.token.hash(), &new, ids, &link, &stranger));
     assert_eq!(registered, InviteeRegistrationOutcome::AwaitingApproval);
 }
 

@@ -33,20 +33,26 @@ pub fn request_approval(
 ) -> Result<TxDecision<()>, AbortError> {
     access::authorize(tx, &realm.key, caller, Permission::Administer)?;
     let interval_ms = u64::try_from(REMINDER_INTERVAL.as_millis()).unwrap_or(u64::MAX);
-    if last_use::get(tx, &realm.key, TimestampKey::ApprovalRequested)?.is_some_and(|last| tx.now() < last.plus_ms(interval_ms)) {
+    if last_use::get(tx, &realm.key, TimestampKey::ApprovalRequested)?
+        .is_some_and(|last| tx.now() < last.plus_ms(interval_ms))
+    {
         return Ok(TxDecision::NoWrite(()));
     }
     last_use::record(tx, &realm.key, TimestampKey::ApprovalRequested)?;
     let shared_mailbox = Some(&realm.row.requests_mail).filter(|address| !address.is_empty());
     let recipients = match shared_mailbox {
         Some(address) => vec![EmailRecipient { address: address.clone(), ..EmailRecipient::default() }],
-        None => active_administrators(tx, &realm.key)?.iter().filter_map(|administrator| EmailRecipient::from_user(&administrator.row)).collect(),
+        None => active_administrators(tx, &realm.key)?
+            .iter()
+            .filter_map(|administrator| EmailRecipient::from_user(&administrator.row))
+            .collect(),
     };
     let values = json!({ "people": users.awaiting_approval(), "all": users.total, "clients": clients.awaiting_approval(), "realm": realm.key.as_str() });
     for (position, recipient) in recipients.iter().enumerate() {
         let content = (EmailKind::EndsWaiting, values.clone());
         let topic = format!("ends waiting {}", recipient.address.to_lowercase());
-        let _goes_on_without = stage_email::send(tx, realm, content, Some(recipient), &topic, derive_randomness(random, position))?;
+        let _goes_on_without =
+            stage_email::send(tx, realm, content, Some(recipient), &topic, derive_randomness(random, position))?;
     }
     Ok(TxDecision::Commit(()))
 }
@@ -55,7 +61,11 @@ pub fn request_approval(
 ///
 /// # Errors
 /// When storage fails, or the caller may not change the realm.
-pub fn clear_approval_request(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<TxDecision<()>, AbortError> {
+pub fn clear_approval_request(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    caller: &Caller,
+) -> Result<TxDecision<()>, AbortError> {
     access::authorize(tx, &realm.key, caller, Permission::Administer)?;
     let was_pending = last_use::delete(tx, &realm.key, TimestampKey::ApprovalRequested)?;
     Ok(if was_pending { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })

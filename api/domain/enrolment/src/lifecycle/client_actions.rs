@@ -7,22 +7,31 @@ use serde_json::json;
 use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::client::{self, Clients};
 use woad_identity::domain;
-use woad_identity::expiry::{self, ExpiryState, ExpiryStates, ExpiryStage, LifecycleSubject};
+use woad_identity::expiry::{self, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject};
 use woad_identity::realm::Realms;
 use woad_identity::{Caller, ClientId};
 
-use super::{LifecycleActionError, LifecycleAction, load_state, stage_email};
+use super::{LifecycleAction, LifecycleActionError, load_state, stage_email};
 use crate::dates::format_last_full_day;
 use crate::email::{EmailKind, EmailRecipient};
 use crate::message_id::derive_randomness;
 
 /// Returns a client's owners and contacts, without duplicate addresses.
-fn list_recipients(read_access: ReadAccess<'_, Tx<'_>>, client: &StoredRecord<Clients>) -> Result<Vec<EmailRecipient>, AbortError> {
+fn list_recipients(
+    read_access: ReadAccess<'_, Tx<'_>>,
+    client: &StoredRecord<Clients>,
+) -> Result<Vec<EmailRecipient>, AbortError> {
     let mut recipients = Vec::new();
     for owner in read_access.owners(&client.key.1)? {
         recipients.extend(read_access.user(owner)?.and_then(|owner| EmailRecipient::from_user(&owner.row)));
     }
-    recipients.extend(client.row.contacts.iter().map(|address| EmailRecipient { address: address.clone(), ..EmailRecipient::default() }));
+    recipients.extend(
+        client
+            .row
+            .contacts
+            .iter()
+            .map(|address| EmailRecipient { address: address.clone(), ..EmailRecipient::default() }),
+    );
     let mut known = BTreeSet::new();
     recipients.retain(|recipient| known.insert(recipient.address.to_lowercase()));
     Ok(recipients)
@@ -50,8 +59,7 @@ pub(super) fn apply(
     let (mut stage, cause, mut until_ms, content) = match action {
         LifecycleAction::Warn(cause) => {
             let until = now + state.days.grace_ms(cause);
-            let values =
-                json!({ "client": name, "id": id.as_str(), "days": state.days.unused, "until": format_last_full_day(until) });
+            let values = json!({ "client": name, "id": id.as_str(), "days": state.days.unused, "until": format_last_full_day(until) });
             (ExpiryStage::PendingSuspension, cause, until, Some((EmailKind::ClientUnused, values)))
         }
         LifecycleAction::Suspend(cause) | LifecycleAction::AnnounceRemoval(cause) => {
@@ -69,7 +77,14 @@ pub(super) fn apply(
     if let Some(content) = content {
         for (position, recipient) in list_recipients(write_access.read_access(&*tx), &client)?.iter().enumerate() {
             let topic = format!("end {id} {}", recipient.address.to_lowercase());
-            match stage_email::send(tx, realm, content.clone(), Some(recipient), &topic, derive_randomness(random, position))? {
+            match stage_email::send(
+                tx,
+                realm,
+                content.clone(),
+                Some(recipient),
+                &topic,
+                derive_randomness(random, position),
+            )? {
                 Ok(id) => message = message.or(id),
                 // The days until removal start with a later action, which queues the emails.
                 Err(_) if action.is_destructive() => (stage, until_ms) = (ExpiryStage::Suspended, 0),
@@ -77,7 +92,8 @@ pub(super) fn apply(
             }
         }
     }
-    if matches!(action, LifecycleAction::Suspend(_)) && client::set_active(tx, &realm.key, id, false, caller)?.into_inner().is_err()
+    if matches!(action, LifecycleAction::Suspend(_))
+        && client::set_active(tx, &realm.key, id, false, caller)?.into_inner().is_err()
     {
         return Ok(Ok(false));
     }

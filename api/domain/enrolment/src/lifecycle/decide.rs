@@ -5,10 +5,10 @@ use serde_json::json;
 use woad_identity::access::{self, Permission};
 use woad_identity::client::{self, registration};
 use woad_identity::domain::{self, user as people};
-use woad_identity::expiry::{self, ExpiryStates, IGNORE_LABEL, ExpiryStage, LifecycleSubject};
+use woad_identity::expiry::{self, ExpiryStage, ExpiryStates, IGNORE_LABEL, LifecycleSubject};
 use woad_identity::realm::Realms;
 use woad_identity::user::{self, Label, Provenance, UpdateUserError, UserPatch};
-use woad_identity::{Caller, ErrorClass, ClientId, TxResult, RealmId, ClassifiedError, UserId};
+use woad_identity::{Caller, ClassifiedError, ClientId, ErrorClass, RealmId, TxResult, UserId};
 
 /// An error from exempting an account or client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -74,7 +74,12 @@ pub fn approve(
 ///
 /// # Errors
 /// Inner: see [`ExemptError`]; nothing is written in that case.
-pub fn exempt(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, subject: &LifecycleSubject, caller: &Caller) -> TxResult<(), ExemptError> {
+pub fn exempt(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    subject: &LifecycleSubject,
+    caller: &Caller,
+) -> TxResult<(), ExemptError> {
     access::authorize(tx, &realm.key, caller, Permission::Administer)?;
     let expiry = expiry::get(tx, &realm.key, subject)?;
     let stage = expiry.map(|expiry| expiry.stage()).transpose()?;

@@ -61,7 +61,8 @@ pub fn list(
             cause: expiry.cause,
             since_ms: row.since_ms,
             until_ms: row.until_ms,
-            awaits_approval: is_approval_requested && expiry.needs_approval_by(view.now().0.saturating_add(RUN_WINDOW_MS)),
+            awaits_approval: is_approval_requested
+                && expiry.needs_approval_by(view.now().0.saturating_add(RUN_WINDOW_MS)),
         })
     };
     expiry::list(view, realm, after, limit)?.into_iter().map(|found| build_view((found.key.1, found.row))).collect()

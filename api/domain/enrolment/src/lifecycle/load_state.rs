@@ -10,9 +10,13 @@ use woad_identity::realm::{Realm, Realms};
 use woad_identity::user::{UserStatus, Users};
 use woad_identity::{Caller, RealmId};
 
-use super::next_action::{LifecycleState, LifecycleDays, ExpiryState};
+use super::next_action::{ExpiryState, LifecycleDays, LifecycleState};
 
-fn load_expiry_state(read: &impl Read, realm: &RealmId, subject: &LifecycleSubject) -> Result<Option<ExpiryState>, AbortError> {
+fn load_expiry_state(
+    read: &impl Read,
+    realm: &RealmId,
+    subject: &LifecycleSubject,
+) -> Result<Option<ExpiryState>, AbortError> {
     let Some(expiry) = expiry::get(read, realm, subject)? else { return Ok(None) };
     Ok(Some(ExpiryState {
         stage: expiry.stage()?,
@@ -35,10 +39,15 @@ impl LifecycleDays {
 }
 
 /// Loads the lifecycle state of a user's account.
-pub(super) fn for_user(read: &impl Read, realm: &StoredRecord<Realms>, user: &StoredRecord<Users>) -> Result<LifecycleState, AbortError> {
+pub(super) fn for_user(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    user: &StoredRecord<Users>,
+) -> Result<LifecycleState, AbortError> {
     let (row, id, now) = (&user.row, user.key.1, read.now());
     let days = LifecycleDays::for_users(&realm.row);
-    let is_usable = row.status()? == UserStatus::Active && (!has_expired(row, now) || expiry::is_in_grace_period(read, user)?);
+    let is_usable =
+        row.status()? == UserStatus::Active && (!has_expired(row, now) || expiry::is_in_grace_period(read, user)?);
     let idle_since_ms = if days.unused == 0 {
         now.0
     } else {
@@ -69,8 +78,11 @@ pub(super) fn for_client(
 ) -> Result<LifecycleState, AbortError> {
     let seen = authorize_read(read, &realm.key, caller, Permission::ReadRealm)?;
     let (row, id, days) = (&client.row, &client.key.1, LifecycleDays::for_clients(&realm.row));
-    let known_since =
-        if days.unused == 0 { read.now() } else { last_use::tracked_since(read, &realm.key, TimestampKey::ClientExpiryEnabled)? };
+    let known_since = if days.unused == 0 {
+        read.now()
+    } else {
+        last_use::tracked_since(read, &realm.key, TimestampKey::ClientExpiryEnabled)?
+    };
     let expires_automatically = seen.registration(id)?.is_some_and(|registration| registration.ends_ms != 0);
     Ok(LifecycleState {
         now: read.now().0,

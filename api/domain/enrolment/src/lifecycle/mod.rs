@@ -16,14 +16,14 @@
 //! administrators ([`ExpiryTally`]), who can [`approve`] or [`exempt`] them.
 
 mod approval_request;
-mod load_state;
 mod client_actions;
 mod decide;
 mod list;
-mod stage_email;
+mod load_state;
 mod next_action;
-mod user_actions;
+mod stage_email;
 mod tally;
+mod user_actions;
 
 #[cfg(test)]
 mod tests;
@@ -38,11 +38,11 @@ use woad_identity::outbox::OutboxError;
 use woad_identity::realm::{Realm, Realms};
 use woad_identity::{Caller, ClientId, TxResult, UserId};
 
-pub use approval_request::{request_approval, clear_approval_request};
+pub use approval_request::{clear_approval_request, request_approval};
 pub use decide::{ExemptError, approve, exempt};
 pub use list::{ExpiryListEntry, list};
-use next_action::LifecycleState;
 pub use next_action::LifecycleAction;
+use next_action::LifecycleState;
 pub use tally::ExpiryTally;
 
 /// How long before the end time the user is notified.
@@ -91,7 +91,8 @@ pub enum LifecycleActionError {
 /// When storage fails.
 pub fn is_enabled(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<bool, AbortError> {
     let Realm { end_grace_days, removal_days, unused_account_days, unused_client_days, .. } = &realm.row;
-    let has_settings = [end_grace_days, removal_days, unused_account_days, unused_client_days].into_iter().any(|days| *days != 0);
+    let has_settings =
+        [end_grace_days, removal_days, unused_account_days, unused_client_days].into_iter().any(|days| *days != 0);
     Ok(has_settings || !expiry::list(view, &realm.key, None, 1)?.is_empty())
 }
 
@@ -128,7 +129,11 @@ pub fn scan_clients(
     let clients = access::authorize_read(view, &realm.key, caller, Permission::ReadRealm)?.clients(after, MAX_PAGE)?;
     let mut page = LifecycleScanPage { due: Vec::new(), tally: ExpiryTally::default(), next: None };
     for client in &clients {
-        page.record(LifecycleSubject::Client(client.key.1.clone()), load_state::for_client(view, realm, client, caller)?, view.now().0);
+        page.record(
+            LifecycleSubject::Client(client.key.1.clone()),
+            load_state::for_client(view, realm, client, caller)?,
+            view.now().0,
+        );
     }
     page.next = clients.last().filter(|_| clients.len() == MAX_PAGE).map(|last| last.key.1.clone());
     Ok(page)

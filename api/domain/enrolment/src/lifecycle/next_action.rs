@@ -127,9 +127,12 @@ impl LifecycleState {
             return self.next_action_for(ExpiryCause::EndDate);
         }
         let is_unused = self.days.unused != 0 && self.idle_since_ms + u64::from(self.days.unused) * DAY_MS <= self.now;
-        let expires_soon = has_end && self.end_ms - self.now <= u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
+        let expires_soon =
+            has_end && self.end_ms - self.now <= u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
         match self.expiry.map(|expiry_state| (expiry_state.stage, expiry_state.cause)) {
-            Some((_, ExpiryCause::Unused)) if self.days.unused != 0 && (is_unused || !self.is_usable) => self.next_action_for(ExpiryCause::Unused),
+            Some((_, ExpiryCause::Unused)) if self.days.unused != 0 && (is_unused || !self.is_usable) => {
+                self.next_action_for(ExpiryCause::Unused)
+            }
             Some((ExpiryStage::Announced, _)) if expires_soon => None,
             Some(_) => cancel,
             None if is_unused && self.is_usable => Some(LifecycleAction::Warn(ExpiryCause::Unused)),
@@ -140,19 +143,29 @@ impl LifecycleState {
     /// Returns the next action of an expiry with this cause.
     fn next_action_for(&self, cause: ExpiryCause) -> Option<LifecycleAction> {
         let removes = self.days.removal != 0;
-        let expiry_state = self.expiry.filter(|expiry_state| expiry_state.cause == cause && expiry_state.stage != ExpiryStage::Announced);
+        let expiry_state = self
+            .expiry
+            .filter(|expiry_state| expiry_state.cause == cause && expiry_state.stage != ExpiryStage::Announced);
         let Some(expiry_state) = expiry_state else {
             if self.is_usable {
                 return Some(LifecycleAction::Warn(cause));
             }
-            return if removes { Some(LifecycleAction::AnnounceRemoval(cause)) } else { self.expiry.map(|_| LifecycleAction::Cancel) };
+            return if removes {
+                Some(LifecycleAction::AnnounceRemoval(cause))
+            } else {
+                self.expiry.map(|_| LifecycleAction::Cancel)
+            };
         };
         match expiry_state.stage {
             // The user has not been warned yet, or was resumed.
-            _ if self.is_usable && (expiry_state.until_ms == 0 || expiry_state.stage != ExpiryStage::PendingSuspension) => {
+            _ if self.is_usable
+                && (expiry_state.until_ms == 0 || expiry_state.stage != ExpiryStage::PendingSuspension) =>
+            {
                 Some(LifecycleAction::Warn(cause))
             }
-            ExpiryStage::PendingSuspension if self.is_usable => expiry_state.finish_stage(LifecycleAction::Suspend(cause)),
+            ExpiryStage::PendingSuspension if self.is_usable => {
+                expiry_state.finish_stage(LifecycleAction::Suspend(cause))
+            }
             // It was suspended manually in the meantime, so what happens next is that administrator's decision.
             ExpiryStage::PendingSuspension if cause == ExpiryCause::Unused => Some(LifecycleAction::Cancel),
             ExpiryStage::Announced | ExpiryStage::PendingSuspension | ExpiryStage::Suspended if removes => {
@@ -197,7 +210,11 @@ mod tests {
             (Some(expiry_at(PendingSuspension, EndDate, false)), true, None),
             (Some(expiry_at(PendingSuspension, EndDate, true)), true, Some(LifecycleAction::Suspend(EndDate))),
             // The user was suspended manually.
-            (Some(expiry_at(PendingSuspension, EndDate, false)), false, Some(LifecycleAction::AnnounceRemoval(EndDate))),
+            (
+                Some(expiry_at(PendingSuspension, EndDate, false)),
+                false,
+                Some(LifecycleAction::AnnounceRemoval(EndDate)),
+            ),
             (Some(expiry_at(Suspended, EndDate, false)), false, Some(LifecycleAction::AnnounceRemoval(EndDate))),
             (Some(expiry_at(PendingRemoval, EndDate, false)), false, None),
             (Some(expiry_at(PendingRemoval, EndDate, true)), false, Some(LifecycleAction::Remove(EndDate))),
@@ -216,16 +233,26 @@ mod tests {
 
     #[test]
     fn end_time_is_announced_once_two_weeks_ahead() {
-        let next = |days: u64, expiry| LifecycleState { end_ms: NOW + days * DAY_MS, expiry, ..DEFAULT_STATE }.next_action();
+        let next =
+            |days: u64, expiry| LifecycleState { end_ms: NOW + days * DAY_MS, expiry, ..DEFAULT_STATE }.next_action();
         assert_eq!(next(15, None), None);
         assert_eq!(next(14, None), Some(LifecycleAction::Announce));
         assert_eq!(next(1, Some(expiry_at(Announced, EndDate, false))), None);
-        assert_eq!(next(90, Some(expiry_at(Announced, EndDate, false))), Some(LifecycleAction::Cancel), "it was put off");
+        assert_eq!(
+            next(90, Some(expiry_at(Announced, EndDate, false))),
+            Some(LifecycleAction::Cancel),
+            "it was put off"
+        );
     }
 
     #[test]
     fn without_a_grace_period_the_end_time_applies_by_itself_and_only_removal_remains() {
-        let expired = LifecycleState { end_ms: NOW - 1, is_usable: false, days: LifecycleDays { grace: 0, ..DEFAULT_STATE.days }, ..DEFAULT_STATE };
+        let expired = LifecycleState {
+            end_ms: NOW - 1,
+            is_usable: false,
+            days: LifecycleDays { grace: 0, ..DEFAULT_STATE.days },
+            ..DEFAULT_STATE
+        };
         assert_eq!(expired.next_action(), Some(LifecycleAction::AnnounceRemoval(EndDate)));
         assert_eq!(LifecycleState { days: LifecycleDays::default(), ..expired }.next_action(), None, "as in 0.2");
         let kept = LifecycleState { days: LifecycleDays { grace: 7, ..LifecycleDays::default() }, ..expired };
@@ -234,7 +261,12 @@ mod tests {
 
     #[test]
     fn pending_removals_stop_when_removal_is_disabled() {
-        let state = LifecycleState { end_ms: NOW - 1, is_usable: false, days: LifecycleDays { removal: 0, ..DEFAULT_STATE.days }, ..DEFAULT_STATE };
+        let state = LifecycleState {
+            end_ms: NOW - 1,
+            is_usable: false,
+            days: LifecycleDays { removal: 0, ..DEFAULT_STATE.days },
+            ..DEFAULT_STATE
+        };
         let pending = LifecycleState { expiry: Some(expiry_at(PendingRemoval, EndDate, true)), ..state };
         assert_eq!(pending.next_action(), Some(LifecycleAction::KeepSuspended(EndDate)));
         assert_eq!(LifecycleState { expiry: Some(expiry_at(Suspended, EndDate, false)), ..state }.next_action(), None);
@@ -242,22 +274,41 @@ mod tests {
 
     #[test]
     fn unused_account_expires_and_a_use_cancels_the_expiry() {
-        let idle =
-            LifecycleState { days: LifecycleDays { grace: 0, removal: 30, unused: 100 }, idle_since_ms: NOW - 100 * DAY_MS, ..DEFAULT_STATE };
+        let idle = LifecycleState {
+            days: LifecycleDays { grace: 0, removal: 30, unused: 100 },
+            idle_since_ms: NOW - 100 * DAY_MS,
+            ..DEFAULT_STATE
+        };
         let used = LifecycleState { idle_since_ms: NOW - 99 * DAY_MS, ..idle };
         assert_eq!((idle.next_action(), used.next_action()), (Some(LifecycleAction::Warn(Unused)), None));
         assert_eq!(LifecycleState { is_usable: false, ..idle }.next_action(), None, "somebody suspended it");
         for (expiry, works, of_idle, of_used) in [
-            (Some(expiry_at(PendingSuspension, Unused, true)), true, Some(LifecycleAction::Suspend(Unused)), Some(LifecycleAction::Cancel)),
+            (
+                Some(expiry_at(PendingSuspension, Unused, true)),
+                true,
+                Some(LifecycleAction::Suspend(Unused)),
+                Some(LifecycleAction::Cancel),
+            ),
             // A suspension is also a status change, from which the days without use are counted.
             (Some(expiry_at(PendingRemoval, Unused, false)), false, None, None),
-            (Some(expiry_at(PendingRemoval, Unused, true)), false, Some(LifecycleAction::Remove(Unused)), Some(LifecycleAction::Remove(Unused))),
-            (Some(expiry_at(PendingSuspension, Unused, true)), false, Some(LifecycleAction::Cancel), Some(LifecycleAction::Cancel)),
+            (
+                Some(expiry_at(PendingRemoval, Unused, true)),
+                false,
+                Some(LifecycleAction::Remove(Unused)),
+                Some(LifecycleAction::Remove(Unused)),
+            ),
+            (
+                Some(expiry_at(PendingSuspension, Unused, true)),
+                false,
+                Some(LifecycleAction::Cancel),
+                Some(LifecycleAction::Cancel),
+            ),
         ] {
             let next = |state: LifecycleState| LifecycleState { is_usable: works, expiry, ..state }.next_action();
             assert_eq!((next(idle), next(used)), (of_idle, of_used), "{expiry:?} {works}");
         }
-        let ended = LifecycleState { end_ms: NOW - 1, expiry: Some(expiry_at(PendingSuspension, Unused, true)), ..idle };
+        let ended =
+            LifecycleState { end_ms: NOW - 1, expiry: Some(expiry_at(PendingSuspension, Unused, true)), ..idle };
         assert_eq!(ended.next_action(), Some(LifecycleAction::Warn(EndDate)), "each cause has a mail of its own");
     }
 }

@@ -6,7 +6,7 @@ use woad_identity::ids::MessageId;
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
 
-use crate::email::{self, EmailKind, EmailRequest, EmailRecipient};
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest};
 
 /// Queues one email. An inner error means that no email can be queued now, so the stage must not start. `None` means
 /// that there is no reachable recipient.

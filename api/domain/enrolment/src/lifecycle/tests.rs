@@ -2,9 +2,9 @@
 
 use woad_identity::client::{ClientPatch, NewClient};
 use woad_identity::last_use::{self, TimestampKey};
-use woad_identity::outbox::{self, MessageKind, DeliveryOutcome, SenderProcess, MessageState};
+use woad_identity::outbox::{self, DeliveryOutcome, MessageKind, MessageState, SenderProcess};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::user::{self, Authority, Label, UserStatus, User};
+use woad_identity::user::{self, Authority, Label, User, UserStatus};
 use woad_test_realm::{ANNA, NOW_MS, TestRealm, vo};
 
 use super::*;
@@ -54,7 +54,10 @@ fn run_job(fixture: &TestRealm) -> Vec<String> {
 
 /// Returns the recipient and kind of each email.
 fn email_summaries(fixture: &TestRealm) -> Vec<String> {
-    let all = fixture.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system())).unwrap();
+    let all = fixture
+        .memory
+        .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()))
+        .unwrap();
     all.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
 }
 
@@ -79,7 +82,8 @@ fn set_account_end(fixture: &TestRealm, id: UserId, at: u64) {
 /// INDIGO IAM counts the days until removal from the end time, which can be entered manually.
 #[test]
 fn past_end_time_deletes_no_account_without_all_warnings() {
-    let fixture = new_fixture(SettingsPatch { end_grace_days: Some(7), removal_days: Some(23), ..SettingsPatch::default() });
+    let fixture =
+        new_fixture(SettingsPatch { end_grace_days: Some(7), removal_days: Some(23), ..SettingsPatch::default() });
     set_account_end(&fixture, MIRA, NOW_MS - 60 * DAY_MS);
     assert_eq!(run_job(&fixture), ["mira@example.org account-in-grace"]);
     assert_eq!(
@@ -190,7 +194,8 @@ fn days_without_use_are_counted_from_when_the_setting_is_enabled() {
 
 #[test]
 fn single_action_exempts_a_user() {
-    let fixture = new_fixture(SettingsPatch { end_grace_days: Some(7), removal_days: Some(23), ..SettingsPatch::default() });
+    let fixture =
+        new_fixture(SettingsPatch { end_grace_days: Some(7), removal_days: Some(23), ..SettingsPatch::default() });
     set_account_end(&fixture, MIRA, NOW_MS - 1);
     run_job(&fixture);
     fixture.advance_time(DAY * 7);
@@ -207,7 +212,10 @@ fn single_action_exempts_a_user() {
 
     update_settings(&fixture, SettingsPatch { end_grace_days: Some(0), ..SettingsPatch::default() });
     let realm = realm_row(&fixture);
-    assert_eq!(fixture.memory.run(|tx| exempt(tx, &realm, &whose, &job_caller())).unwrap(), Err(ExemptError::EndTimePassed));
+    assert_eq!(
+        fixture.memory.run(|tx| exempt(tx, &realm, &whose, &job_caller())).unwrap(),
+        Err(ExemptError::EndTimePassed)
+    );
 }
 
 #[test]
@@ -222,13 +230,19 @@ fn last_administrator_does_not_expire() {
     let found = fixture.memory.with_view(|view| scan_users(view, &realm, None, 100, &job_caller())).unwrap().due;
     let [due] = found.as_slice() else { panic!("{found:?}") };
     let taken = fixture.memory.run(|tx| apply_action(tx, &realm, due, [9; 10], &job_caller())).unwrap();
-    assert_eq!((taken, status(&fixture, MIRA)), (Err(LifecycleActionError::LastAdministrator), Some(UserStatus::Active)));
+    assert_eq!(
+        (taken, status(&fixture, MIRA)),
+        (Err(LifecycleActionError::LastAdministrator), Some(UserStatus::Active))
+    );
 }
 
 #[test]
 fn contacts_of_an_unused_client_are_warned_and_a_use_keeps_it() {
-    let fixture =
-        new_fixture(SettingsPatch { unused_client_days: Some(100), removal_days: Some(30), ..SettingsPatch::default() });
+    let fixture = new_fixture(SettingsPatch {
+        unused_client_days: Some(100),
+        removal_days: Some(30),
+        ..SettingsPatch::default()
+    });
     for (id, contacts) in [("portal", vec!["ops@example.org".to_owned()]), ("orphan", vec![])] {
         let fields = ClientPatch {
             client_name: Some(id.to_owned()),
@@ -236,13 +250,19 @@ fn contacts_of_an_unused_client_are_warned_and_a_use_keeps_it() {
             contacts: Some(contacts),
             ..ClientPatch::default()
         };
-        fixture.insert_client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
+        fixture.insert_client(
+            "vo",
+            &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false },
+        );
     }
-    let is_active = |id: &str| fixture.read_as_system(|seen| seen.client(&ClientId::parse(id).unwrap())).map(|one| one.row.active);
+    let is_active =
+        |id: &str| fixture.read_as_system(|seen| seen.client(&ClientId::parse(id).unwrap())).map(|one| one.row.active);
     fixture.advance_time(DAY * 100);
     assert_eq!(run_job(&fixture), ["ops@example.org client-unused"], "for the other one nobody could speak");
     let realm = realm_row(&fixture);
-    fixture.run_operation(|tx| exempt(tx, &realm, &LifecycleSubject::Client(ClientId::parse("portal").unwrap()), &job_caller()));
+    fixture.run_operation(|tx| {
+        exempt(tx, &realm, &LifecycleSubject::Client(ClientId::parse("portal").unwrap()), &job_caller())
+    });
     fixture.advance_time(DAY * 20);
     assert!(run_job(&fixture).is_empty());
     fixture.advance_time(DAY * 80);
@@ -262,11 +282,18 @@ fn administrators_are_asked_weekly_until_nothing_awaits_approval() {
     fixture.run_operation(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &job_caller()));
     let realm = realm_row(&fixture);
     let many = ExpiryTally { total: 1_000, affected: 300 };
-    let asked = || fixture.memory.run(|tx| request_approval(tx, &realm, many, ExpiryTally::default(), [3; 10], &job_caller())).unwrap();
+    let asked = || {
+        fixture
+            .memory
+            .run(|tx| request_approval(tx, &realm, many, ExpiryTally::default(), [3; 10], &job_caller()))
+            .unwrap()
+    };
     asked();
     asked();
     assert_eq!(email_summaries(&fixture), ["anna@example.org ends-waiting"]);
-    let waits = || fixture.memory.with_view(|view| last_use::get(view, &vo(), TimestampKey::ApprovalRequested)).unwrap().is_some();
+    let waits = || {
+        fixture.memory.with_view(|view| last_use::get(view, &vo(), TimestampKey::ApprovalRequested)).unwrap().is_some()
+    };
     assert!(waits());
     fixture.memory.run(|tx| clear_approval_request(tx, &realm, &job_caller())).unwrap();
     assert!(!waits());

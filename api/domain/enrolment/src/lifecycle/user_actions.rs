@@ -4,13 +4,15 @@ use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 use serde_json::{Value, json};
 use woad_identity::access::{self, Permission};
 use woad_identity::domain::{self, user as people};
-use woad_identity::expiry::{self, ExpiryCause, ExpiryState, ExpiryStates, STAGE_LABELS, ExpiryStage, LifecycleSubject, is_stage_label};
+use woad_identity::expiry::{
+    self, ExpiryCause, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject, STAGE_LABELS, is_stage_label,
+};
 use woad_identity::realm::Realms;
-use woad_identity::user::{self, DeleteUserError, Label, Provenance, UserStatusError, UserPatch, Users};
+use woad_identity::user::{self, DeleteUserError, Label, Provenance, UserPatch, UserStatusError, Users};
 use woad_identity::{Caller, UserId};
 
 use super::next_action::LifecycleDays;
-use super::{LifecycleActionError, LifecycleAction, load_state, stage_email};
+use super::{LifecycleAction, LifecycleActionError, load_state, stage_email};
 use crate::dates::{format_last_day, format_last_full_day};
 use crate::email::{self, EmailKind, EmailRecipient};
 
@@ -24,7 +26,13 @@ struct NextStage {
     email: Option<(EmailKind, Value)>,
 }
 
-fn plan_stage(action: LifecycleAction, days: LifecycleDays, now: u64, realm: &StoredRecord<Realms>, account: &StoredRecord<Users>) -> Option<NextStage> {
+fn plan_stage(
+    action: LifecycleAction,
+    days: LifecycleDays,
+    now: u64,
+    realm: &StoredRecord<Realms>,
+    account: &StoredRecord<Users>,
+) -> Option<NextStage> {
     let (user, end_ms) = (&account.row.user_name, account.row.end_time_ms);
     let help = Some(&realm.row.support_mail).filter(|help| !help.is_empty());
     let values = |until: String| json!({ "user": user, "until": until, "help": help });
@@ -52,10 +60,13 @@ fn plan_stage(action: LifecycleAction, days: LifecycleDays, now: u64, realm: &St
             let until_ms = Some(days.removal_ms()).filter(|ms| *ms != 0).map(|ms| now + ms);
             let stage = if until_ms.is_some() { ExpiryStage::PendingRemoval } else { ExpiryStage::Suspended };
             let unused = cause == ExpiryCause::Unused;
-            let values = json!({ "user": user, "unused": unused, "kept": until_ms.map(format_last_full_day), "help": help });
+            let values =
+                json!({ "user": user, "unused": unused, "kept": until_ms.map(format_last_full_day), "help": help });
             NextStage { stage, cause, until_ms: until_ms.unwrap_or(0), email: Some((EmailKind::AccountEnded, values)) }
         }
-        LifecycleAction::KeepSuspended(cause) => NextStage { stage: ExpiryStage::Suspended, cause, until_ms: 0, email: None },
+        LifecycleAction::KeepSuspended(cause) => {
+            NextStage { stage: ExpiryStage::Suspended, cause, until_ms: 0, email: None }
+        }
         LifecycleAction::Remove(_) | LifecycleAction::Postpone | LifecycleAction::Cancel => return None,
     })
 }

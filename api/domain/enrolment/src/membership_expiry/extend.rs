@@ -7,7 +7,7 @@ use woad_identity::access::{self, Caller, Permission};
 use woad_identity::domain::{group as groups, user};
 use woad_identity::group::{self, MembershipError, MembershipPeriod};
 use woad_identity::user::{Provenance, Users};
-use woad_identity::{ErrorClass, TxResult, GroupId, RealmId, ClassifiedError, UserId};
+use woad_identity::{ClassifiedError, ErrorClass, GroupId, RealmId, TxResult, UserId};
 
 use super::PAGE_SIZE;
 
@@ -75,7 +75,9 @@ pub fn list_expiring(
         let page = groups::list_members(view, realm, group, after, PAGE_SIZE)?;
         let Some(last) = page.last() else { break };
         after = Some(last.key.1);
-        let expiring = page.iter().filter(|membership| membership.row.ends_ms > now && membership.row.ends_ms <= now + lookahead_ms);
+        let expiring = page
+            .iter()
+            .filter(|membership| membership.row.ends_ms > now && membership.row.ends_ms <= now + lookahead_ms);
         found.extend(expiring.map(|membership| (membership.row.ends_ms, membership.key.1)));
     }
     found.sort_unstable();
@@ -101,7 +103,9 @@ pub fn extend(
     access::authorize(tx, realm, caller, Permission::ManageGroup(group))?;
     let reject = |error| Ok(TxDecision::NoWrite(Err(error)));
     let memberships = groups::list_memberships(tx, realm, user)?;
-    let membership_in = |group: GroupId| memberships.iter().find(|membership| membership.key.2 == group).map(|membership| &membership.row);
+    let membership_in = |group: GroupId| {
+        memberships.iter().find(|membership| membership.key.2 == group).map(|membership| &membership.row)
+    };
     let (Some(chain), Some(current)) = (groups::load_ancestry(tx, realm, group)?, membership_in(group)) else {
         return reject(ExtendMembershipError::NotMember);
     };

@@ -10,7 +10,7 @@ use woad_identity::restore::apply_held_end_date;
 use woad_test_realm::vo;
 
 use super::*;
-use crate::group_request::testing::{CMS, MAX, MIRA, PAT, PETRA, PROD, Fixture};
+use crate::group_request::testing::{CMS, Fixture, MAX, MIRA, PAT, PETRA, PROD};
 
 const DAY: Duration = Duration::from_secs(86_400);
 
@@ -36,7 +36,10 @@ fn run_job(fixture: &Fixture) -> Vec<String> {
 /// Returns all emails, oldest first.
 fn email_summaries(fixture: &Fixture) -> Vec<String> {
     let caller = Caller::system();
-    let all = fixture.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 999, &caller)).unwrap();
+    let all = fixture
+        .memory
+        .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 999, &caller))
+        .unwrap();
     all.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
 }
 

@@ -38,7 +38,8 @@ pub(super) enum FactorChange {
 }
 
 impl FactorChange {
-    pub(super) const ALL: [Self; 5] = [Self::Added, Self::Removed, Self::RecoveryCodesRenewed, Self::RecoveryCodeUsed, Self::PasskeyCopied];
+    pub(super) const ALL: [Self; 5] =
+        [Self::Added, Self::Removed, Self::RecoveryCodesRenewed, Self::RecoveryCodeUsed, Self::PasskeyCopied];
 
     /// Returns the name of the template variable that is true for this change.
     pub(super) const fn name(self) -> &'static str {
@@ -107,7 +108,8 @@ impl NoticeEvent {
                 // A user who used a link reads this mailbox, or got the link from its reader.
                 let is_link_redemption = |other: &StoredEvent| {
                     other.index == event.index
-                        && parse_fields(other).is_some_and(|parsed| parsed.what == "link.redeem" && parsed.object == object)
+                        && parse_fields(other)
+                            .is_some_and(|parsed| parsed.what == "link.redeem" && parsed.object == object)
                 };
                 user_id().filter(|_| !neighbours.iter().any(is_link_redemption)).map(Self::PasswordChanged)
             }

@@ -62,7 +62,9 @@ pub fn find_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Option<
     let events = view.audit_events(chain, begin, BATCH_SIZE)?;
     // A trial restore must not send notices about events from before the restore.
     let incarnation = incarnation_of(view.revision());
-    let is_recent = |event: &StoredEvent| event.stamp.plus_ms(MAX_EVENT_AGE_MS) > view.now() && incarnation_of(event.index) == incarnation;
+    let is_recent = |event: &StoredEvent| {
+        event.stamp.plus_ms(MAX_EVENT_AGE_MS) > view.now() && incarnation_of(event.index) == incarnation
+    };
     let is_new = |event: &&StoredEvent| event.number > last && is_recent(event);
     for event in events.iter().filter(is_new) {
         if let Some(notice_event) = NoticeEvent::from_audit_event(event, &events) {
@@ -81,7 +83,12 @@ pub fn find_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Option<
 ///
 /// # Errors
 /// When storage fails.
-pub fn send_due(tx: &mut Tx<'_>, realm: &RealmId, due: &DueNotice, random: [u8; 10]) -> Result<TxDecision<bool>, AbortError> {
+pub fn send_due(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    due: &DueNotice,
+    random: [u8; 10],
+) -> Result<TxDecision<bool>, AbortError> {
     if email_cursor::get(tx, realm, CURSOR_NAME)?.map(|move_cursor| move_cursor.through) != due.from {
         return Ok(TxDecision::NoWrite(true));
     }

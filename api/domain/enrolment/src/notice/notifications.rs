@@ -9,7 +9,7 @@ use woad_identity::user::Users;
 use woad_identity::{Caller, ClientId, domain};
 
 use super::event::{FactorChange, NoticeEvent};
-use crate::email::{self, EmailKind, EmailRequest, EmailRecipient, absolute_url};
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, absolute_url};
 use crate::message_id::derive_randomness;
 
 /// The maximum number of emails about one client.
@@ -44,7 +44,13 @@ pub(super) fn send(
     for (number, recipient) in recipients.into_iter().enumerate() {
         let topic = format!("{}/{number}", notice.topic);
         let NoticeContent { kind, values, .. } = &notice;
-        let email_request = EmailRequest { kind: *kind, recipient: &recipient, values: values.clone(), topic: &topic, valid_until: None };
+        let email_request = EmailRequest {
+            kind: *kind,
+            recipient: &recipient,
+            values: values.clone(),
+            topic: &topic,
+            valid_until: None,
+        };
         if email::send(tx, realm, &email_request, derive_randomness(random, number))? == Err(OutboxError::Full) {
             return Ok(Err(OutboxError::Full));
         }
@@ -53,7 +59,11 @@ pub(super) fn send(
     Ok(Ok(()))
 }
 
-fn build_user_notice(realm: &StoredRecord<Realms>, account: &StoredRecord<Users>, event: &NoticeEvent) -> NoticeContent {
+fn build_user_notice(
+    realm: &StoredRecord<Realms>,
+    account: &StoredRecord<Users>,
+    event: &NoticeEvent,
+) -> NoticeContent {
     let (user, id) = (&account.row.user_name, account.key.1);
     let url = |path| absolute_url(&realm.row, path);
     let help = Some(&realm.row.support_mail).filter(|email| !email.is_empty());
@@ -61,13 +71,20 @@ fn build_user_notice(realm: &StoredRecord<Realms>, account: &StoredRecord<Users>
         NoticeEvent::UserStatus { active: true, .. } => {
             (EmailKind::AccountRestored, json!({ "user": user, "link": url("/account") }), "status")
         }
-        NoticeEvent::PasswordChanged(_) => (EmailKind::PasswordChanged, json!({ "user": user, "link": url("/forgotten") }), "password"),
+        NoticeEvent::PasswordChanged(_) => {
+            (EmailKind::PasswordChanged, json!({ "user": user, "link": url("/forgotten") }), "password")
+        }
         NoticeEvent::FactorsChanged(_, change) => {
             let rest = [("user", json!(user)), ("link", json!(url("/account"))), ("help", json!(help))];
-            let values = FactorChange::ALL.map(|candidate| (candidate.name(), json!(candidate == *change))).into_iter().chain(rest);
+            let values = FactorChange::ALL
+                .map(|candidate| (candidate.name(), json!(candidate == *change)))
+                .into_iter()
+                .chain(rest);
             (EmailKind::FactorsChanged, values.collect(), change.name())
         }
-        NoticeEvent::NewBrowser(_) => (EmailKind::NewBrowser, json!({ "user": user, "link": url("/account") }), "browser"),
+        NoticeEvent::NewBrowser(_) => {
+            (EmailKind::NewBrowser, json!({ "user": user, "link": url("/account") }), "browser")
+        }
         NoticeEvent::ServiceAccount(_) => {
             let is_service_account = account.row.service_account;
             (EmailKind::AccountKind, json!({ "user": user, "service": is_service_account }), "kind")
@@ -80,7 +97,12 @@ fn build_user_notice(realm: &StoredRecord<Realms>, account: &StoredRecord<Users>
 }
 
 /// Builds the notice about a client and lists its owners and contacts, without duplicate addresses.
-fn build_client_notice(tx: &Tx<'_>, realm: &StoredRecord<Realms>, id: &ClientId, active: bool) -> Result<(NoticeContent, Vec<EmailRecipient>), AbortError> {
+fn build_client_notice(
+    tx: &Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    id: &ClientId,
+    active: bool,
+) -> Result<(NoticeContent, Vec<EmailRecipient>), AbortError> {
     let caller = Caller::system();
     let read_access = access::authorize_read(tx, &realm.key, &caller, Permission::ReadRealm)?;
     let (mut name, mut recipients) = (id.to_string(), Vec::new());

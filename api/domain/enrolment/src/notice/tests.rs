@@ -37,7 +37,10 @@ fn run_job(fixture: &TestRealm) -> Vec<String> {
 
 /// Returns the kinds of all emails, oldest first.
 fn email_kinds(fixture: &TestRealm) -> Vec<String> {
-    let all = fixture.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &operator())).unwrap();
+    let all = fixture
+        .memory
+        .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &operator()))
+        .unwrap();
     all.into_iter().rev().map(|email| email.row.about).collect()
 }
 

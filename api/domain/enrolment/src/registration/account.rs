@@ -7,9 +7,10 @@ use woad_identity::domain::{self, user as people};
 use woad_identity::realm::Realms;
 use woad_identity::registration::RegistrationRequest;
 use woad_identity::user::{
-    self, Certificate, CertificateIdentity, CreateUserError, InvalidUserError, NewCertificate, NewUser, Provenance, Users,
+    self, Certificate, CertificateIdentity, CreateUserError, InvalidUserError, NewCertificate, NewUser, Provenance,
+    Users,
 };
-use woad_identity::{Caller, ErrorClass, ClassifiedError, group, aup};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, aup, group};
 
 use super::add_duration;
 use super::form::build_user_patch;
@@ -30,7 +31,9 @@ pub enum CreateAccountError {
     #[error("a member already has this certificate")]
     CertificateTaken,
     /// The email address or the certificate belonged to a user who was erased.
-    #[error("the email address or the certificate belonged to a user who was erased: release it with woadctl user readmit")]
+    #[error(
+        "the email address or the certificate belonged to a user who was erased: release it with woadctl user readmit"
+    )]
     Erased,
     /// A field is invalid, because the realm's requirements have changed since the request was submitted.
     #[error(transparent)]

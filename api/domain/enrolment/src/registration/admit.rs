@@ -3,13 +3,13 @@
 use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
 use woad_identity::realm::Realms;
 use woad_identity::registration::{RegistrationRequest, RegistrationRequests};
-use woad_identity::{Caller, ErrorClass, TxResult, ClassifiedError, RequestId, UserId, domain};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult, UserId, domain};
 
 use super::account::{self, CreateAccountError};
 use super::decide::mark_approved;
+use super::form::{NewRegistration, SubmitRegistrationError};
 use super::notifications::create_password_link;
-use super::form::{SubmitRegistrationError, NewRegistration};
-use super::{save_request, reject};
+use super::{reject, save_request};
 use crate::email::LinkRandomness;
 
 /// An error from creating an invitee's account.

@@ -4,14 +4,14 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::link::{self, LinkKind};
 use woad_identity::opaque::TokenHash;
-use woad_identity::realm::{RegistrationMode, Realms};
+use woad_identity::realm::{Realms, RegistrationMode};
 use woad_identity::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
 use woad_identity::text::mailbox;
-use woad_identity::{Caller, TxResult, RealmId, RequestId, domain};
+use woad_identity::{Caller, RealmId, RequestId, TxResult, domain};
 
 use super::decide::mark_approved;
 use super::notifications::{LINK_LIFETIME, notify_auto_approved};
-use super::{RegistrationNotFoundError, account, save_request, reject};
+use super::{RegistrationNotFoundError, account, reject, save_request};
 
 /// Finds the registration request whose emailed link has this secret. Any holder of the link may do this. It changes
 /// nothing, because programs such as mail filters open links before users do.
@@ -42,7 +42,9 @@ pub fn confirm(
     random: [u8; 10],
     caller: &Caller,
 ) -> TxResult<StoredRecord<RegistrationRequests>, RegistrationNotFoundError> {
-    let Some(found) = registration::find_by_link(tx, &realm.key, token)? else { return reject(RegistrationNotFoundError) };
+    let Some(found) = registration::find_by_link(tx, &realm.key, token)? else {
+        return reject(RegistrationNotFoundError);
+    };
     let write_access = domain::access_from_verified_secret(&realm.key, caller);
     let id = found.key.1;
     let row = match found.row.status()? {
@@ -72,7 +74,11 @@ pub fn confirm(
 
 /// Deletes other requests with this address: the unverified ones and, if the realm requires unique addresses, all
 /// pending ones.
-fn delete_other_requests(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, confirmed: &StoredRecord<RegistrationRequests>) -> Result<(), AbortError> {
+fn delete_other_requests(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    confirmed: &StoredRecord<RegistrationRequests>,
+) -> Result<(), AbortError> {
     for other in registration::list_by_email(tx, &realm.key, &confirmed.row.email)? {
         let is_superseded = match other.row.status()? {
             RequestStatus::New => true,
@@ -96,7 +102,8 @@ fn auto_approve(
     random: [u8; 10],
     caller: &Caller,
 ) -> Result<RegistrationRequest, AbortError> {
-    let needs_approval = realm.row.registration()? != RegistrationMode::Open || !row.groups.is_empty() || !row.invitation.is_empty();
+    let needs_approval =
+        realm.row.registration()? != RegistrationMode::Open || !row.groups.is_empty() || !row.invitation.is_empty();
     if needs_approval {
         return Ok(row);
     }

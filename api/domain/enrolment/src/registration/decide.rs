@@ -2,19 +2,19 @@
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, WriteAccess, Caller, Permission};
+use woad_identity::access::{self, Caller, Permission, WriteAccess};
 use woad_identity::ids::MessageId;
 use woad_identity::invitation::Invitations;
 use woad_identity::realm::Realms;
 use woad_identity::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
 use woad_identity::text::{InvalidTextError, normalise_multiline};
 use woad_identity::user::{Label, Users};
-use woad_identity::{ErrorClass, TxResult, ClassifiedError, RequestId, domain};
+use woad_identity::{ClassifiedError, ErrorClass, RequestId, TxResult, domain};
 
 use super::account::{self, CreateAccountError};
 use super::notifications::{notify_approved, notify_rejected};
 use super::permissions::authorize_decision;
-use super::{RETENTION, RegistrationNotFoundError, add_duration, save_request, reject};
+use super::{RETENTION, RegistrationNotFoundError, add_duration, reject, save_request};
 use crate::email::LinkRandomness;
 
 /// The maximum length of a rejection reason, in characters.
@@ -88,7 +88,8 @@ pub(super) fn find_for_decision<'a>(
             let write_access = authorize_decision(tx, &realm.key, &found.row, caller)?;
             Ok(Ok((found, write_access)))
         }
-        None => access::authorize(tx, &realm.key, caller, Permission::DecideRegistration(None)).map(|_| Err(RegistrationNotFoundError)),
+        None => access::authorize(tx, &realm.key, caller, Permission::DecideRegistration(None))
+            .map(|_| Err(RegistrationNotFoundError)),
     }
 }
 
@@ -164,7 +165,13 @@ pub(super) fn mark_approved(
     if let Some(invitation) = row.invitation()? {
         tx.delete::<Invitations>(&(realm.clone(), invitation))?;
     }
-    domain::record_event(tx, write_access, "registration.approve", &id.to_string(), json!({ "account": account.to_string() }))?;
+    domain::record_event(
+        tx,
+        write_access,
+        "registration.approve",
+        &id.to_string(),
+        json!({ "account": account.to_string() }),
+    )?;
     // The requested user name may have been taken in the meantime.
     let row = RegistrationRequest { user_name: user.row.user_name.clone(), ..row };
     Ok(mark_decided(tx, row, RequestStatus::Approved, message))

@@ -56,11 +56,14 @@ pub fn find_duplicates(
         let holder = user::find_by_certificate(view, realm, &certificate)?.map(|user| user.key.1);
         found.extend(holder.map(|id| (DuplicateMatch::Certificate, id)));
         let same_subject = user::find_by_subject(view, realm, &certificate.subject)?.into_iter().take(MAX_MATCHES);
-        found.extend(same_subject.filter(|(id, _)| Some(*id) != holder).map(|(id, _)| (DuplicateMatch::CertificateSubject, id)));
+        found.extend(
+            same_subject.filter(|(id, _)| Some(*id) != holder).map(|(id, _)| (DuplicateMatch::CertificateSubject, id)),
+        );
     }
     let same_email = user::find_by_email(view, realm, &request.email)?.into_iter().take(MAX_MATCHES);
     found.extend(same_email.map(|user| (DuplicateMatch::Email, user.key.1)));
-    let name = NameParts { given: request.given_name.clone(), family: request.family_name.clone(), ..NameParts::default() };
+    let name =
+        NameParts { given: request.given_name.clone(), family: request.family_name.clone(), ..NameParts::default() };
     let same_name = user::find_by_similar_name(view, realm, &name, MAX_MATCHES)?;
     found.extend(same_name.into_iter().map(|user| (DuplicateMatch::Name, user.key.1)));
     // Exclude the account that was created from this request.

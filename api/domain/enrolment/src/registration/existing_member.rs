@@ -15,6 +15,7 @@ pub(super) fn find_conflicting_member(
     if let Some(member) = user::find_by_name(read, &realm.key, address)? {
         return Ok(Some(member));
     }
-    let with_address = if realm.row.email_unique { user::find_by_email(read, &realm.key, address)? } else { Vec::new() };
+    let with_address =
+        if realm.row.email_unique { user::find_by_email(read, &realm.key, address)? } else { Vec::new() };
     Ok(with_address.into_iter().next())
 }

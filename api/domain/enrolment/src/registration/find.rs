@@ -12,7 +12,12 @@ use super::permissions::can_decide;
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_request(read: &impl Read, realm: &RealmId, id: RequestId, caller: &Caller) -> Result<Option<ResolvedRegistration>, AbortError> {
+pub fn find_request(
+    read: &impl Read,
+    realm: &RealmId,
+    id: RequestId,
+    caller: &Caller,
+) -> Result<Option<ResolvedRegistration>, AbortError> {
     match registration::get(read, realm, id)? {
         Some(found) if can_decide(read, realm, &found.row, caller)? => build_view(read, found).map(Some),
         _ => Ok(None),

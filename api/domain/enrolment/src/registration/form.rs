@@ -11,7 +11,7 @@ use woad_identity::text::{normalise_multiline, trim};
 use woad_identity::user::{
     Certificate, CertificateIdentity, Email, InvalidUserError, Label, LinkedIdentity, NameParts, UserPatch,
 };
-use woad_identity::{ErrorClass, GroupId, InvitationId, ClassifiedError, UserId};
+use woad_identity::{ClassifiedError, ErrorClass, GroupId, InvitationId, UserId};
 
 use crate::list_offered_groups;
 
@@ -91,7 +91,7 @@ impl ClassifiedError for SubmitRegistrationError {
     fn field(&self) -> Option<&'static str> {
         match self {
             Self::MissingField(missing) => {
-                ProfileField::USUAL.iter().find(|field| *field == missing).map(ProfileField::name)
+                ProfileField::STANDARD.iter().find(|field| *field == missing).map(ProfileField::name)
             }
             Self::InvalidField(error) => error.field(),
             _ => None,
@@ -146,17 +146,27 @@ impl NewRegistration {
         Ok(row)
     }
 
-    fn resolve_groups(&self, read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Result<Vec<GroupId>, SubmitRegistrationError>, AbortError> {
+    fn resolve_groups(
+        &self,
+        read: &impl Read,
+        realm: &StoredRecord<Realms>,
+    ) -> Result<Result<Vec<GroupId>, SubmitRegistrationError>, AbortError> {
         if let Some(id) = self.invitation {
             let found = invitation::get(read, &realm.key, id)?;
-            return Ok(found.map(|found| found.row.groups()).transpose()?.ok_or(SubmitRegistrationError::InvitationNotFound));
+            return Ok(found
+                .map(|found| found.row.groups())
+                .transpose()?
+                .ok_or(SubmitRegistrationError::InvitationNotFound));
         }
         let Some(group) = self.group else { return Ok(Ok(Vec::new())) };
         let is_offered = list_offered_groups(read, realm)?.iter().any(|offered| offered.id == group);
         Ok(if is_offered { Ok(vec![group]) } else { Err(SubmitRegistrationError::GroupNotOffered) })
     }
 
-    fn validate_values(&self, profile_fields: &ProfileFields) -> Result<Vec<ProfileFieldValue>, SubmitRegistrationError> {
+    fn validate_values(
+        &self,
+        profile_fields: &ProfileFields,
+    ) -> Result<Vec<ProfileFieldValue>, SubmitRegistrationError> {
         let mut provided = Vec::new();
         for (field, requirement) in profile_fields.iter() {
             let value = self.values.get(field.name()).map_or("", |value| trim(value));
@@ -176,10 +186,17 @@ impl NewRegistration {
         }
         let notes = normalise_multiline(&self.notes, MAX_NOTES)
             .map_err(|_| invalid_field("notes", "is too long, or contains a character that is not allowed"))?;
-        if notes.is_empty() && requirement == FieldRequirement::Mandatory { Err(invalid_field("notes", "is required")) } else { Ok(notes) }
+        if notes.is_empty() && requirement == FieldRequirement::Mandatory {
+            Err(invalid_field("notes", "is required"))
+        } else {
+            Ok(notes)
+        }
     }
 
-    fn validate_certificate(&self, profile_fields: &ProfileFields) -> Result<Option<Certificate>, SubmitRegistrationError> {
+    fn validate_certificate(
+        &self,
+        profile_fields: &ProfileFields,
+    ) -> Result<Option<Certificate>, SubmitRegistrationError> {
         let Some(provided) = &self.certificate else {
             let is_required = profile_fields.certificate() == FieldRequirement::Mandatory;
             return if is_required { Err(invalid_field("certificates", "is required")) } else { Ok(None) };
@@ -199,7 +216,11 @@ pub(super) fn build_user_patch(row: &RegistrationRequest) -> Result<UserPatch, I
     let email = Email { value: row.email.clone(), primary: true, verified: row.proved, ..Email::default() };
     let mut patch = UserPatch {
         user_name: Some(row.user_name.clone()),
-        name: Some(NameParts { given: row.given_name.clone(), family: row.family_name.clone(), ..NameParts::default() }),
+        name: Some(NameParts {
+            given: row.given_name.clone(),
+            family: row.family_name.clone(),
+            ..NameParts::default()
+        }),
         emails: Some(vec![email]),
         preferred_language: Some(row.language.clone()),
         labels: Some(row.labels.clone()).filter(|labels| !labels.is_empty()),

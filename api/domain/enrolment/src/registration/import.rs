@@ -7,10 +7,10 @@ use woad_identity::realm::Realms;
 use woad_identity::registration::{RegistrationRequest, RequestStatus};
 use woad_identity::text::{normalise_multiline, to_single_line};
 use woad_identity::user::InvalidUserError;
-use woad_identity::{Caller, TxResult, RequestId, domain};
+use woad_identity::{Caller, RequestId, TxResult, domain};
 
 use super::form::{MAX_NOTES, build_user_patch};
-use super::{save_request, reject};
+use super::{reject, save_request};
 
 /// Stores the request as confirmed. `row` holds the applicant's input, the ID of their future account, and the time of
 /// submission. No email is sent.

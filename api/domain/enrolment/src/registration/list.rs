@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_identity::access::{self, Caller, Permission};
 use woad_identity::domain::group;
-use woad_identity::outbox::{OutboxMessage, Outbox};
+use woad_identity::outbox::{Outbox, OutboxMessage};
 use woad_identity::realm::Realms;
 use woad_identity::registration::{self, RegistrationRequests, RequestStatus};
 
@@ -80,7 +80,10 @@ pub struct ResolvedRegistration {
 ///
 /// # Errors
 /// When storage fails.
-pub fn build_view(read: &impl Read, request: StoredRecord<RegistrationRequests>) -> Result<ResolvedRegistration, AbortError> {
+pub fn build_view(
+    read: &impl Read,
+    request: StoredRecord<RegistrationRequests>,
+) -> Result<ResolvedRegistration, AbortError> {
     let realm = &request.key.0;
     let names = request.row.groups()?.into_iter().map(|id| group::full_name(read, realm, id));
     let groups = names.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect();

@@ -10,13 +10,15 @@ use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
 use woad_identity::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
 use woad_identity::text::fold;
-use woad_identity::user::{self, Email, LinkIdentityError, NewCertificate, Provenance, UpdateUserError, UserPatch, Users};
-use woad_identity::{Caller, ErrorClass, TxResult, ClassifiedError, RequestId, UserId, group};
+use woad_identity::user::{
+    self, Email, LinkIdentityError, NewCertificate, Provenance, UpdateUserError, UserPatch, Users,
+};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult, UserId, group};
 
 use super::account::to_certificate_identity;
-use super::decide::{mark_approved, find_for_decision};
+use super::decide::{find_for_decision, mark_approved};
 use super::notifications::send_merge_offer;
-use super::{RegistrationNotFoundError, save_request, reject};
+use super::{RegistrationNotFoundError, reject, save_request};
 use crate::email::LinkRandomness;
 
 /// An error from merging a registration request into an existing account.
@@ -106,7 +108,9 @@ pub fn merge(
     token: &TokenHash,
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, MergeRegistrationError> {
-    let Some(found) = registration::find_by_link(tx, &realm.key, token)? else { return reject(RegistrationNotFoundError.into()) };
+    let Some(found) = registration::find_by_link(tx, &realm.key, token)? else {
+        return reject(RegistrationNotFoundError.into());
+    };
     let Some(member) = found.row.member()? else { return reject(RegistrationNotFoundError.into()) };
     let status = found.row.status()?;
     if status != RequestStatus::Confirmed {
@@ -119,7 +123,13 @@ pub fn merge(
     // Treat the offer like an invitation: since it was made, its author may have lost a role, or a group may have
     // gained one.
     if let Some(author) = found.row.decided_by()? {
-        group::authorize_add_member(tx, &realm.key, member, &found.row.groups()?, &domain::inviter_caller(&realm.key, author))?;
+        group::authorize_add_member(
+            tx,
+            &realm.key,
+            member,
+            &found.row.groups()?,
+            &domain::inviter_caller(&realm.key, author),
+        )?;
     }
     if let Err(error) = apply_to_account(tx, realm, &found.row, member, caller)? {
         return reject(error);
@@ -150,7 +160,8 @@ fn apply_to_account(
         }
     }
     if let Some(certificate) = &row.certificate {
-        let new = NewCertificate { identity: to_certificate_identity(certificate)?, label: String::new(), primary: false };
+        let new =
+            NewCertificate { identity: to_certificate_identity(certificate)?, label: String::new(), primary: false };
         let added = user::add_certificate(tx, &realm.key, member, &new, Provenance::SelfService, &actor)?.into_inner();
         if let Err(error) = added {
             return Ok(Err(error.into()));

@@ -5,9 +5,9 @@ use woad_identity::registration::{self, RequestStatus};
 use woad_identity::user::{self, CertificateIdentity, NameParts, NewCertificate, Provenance, UserPatch};
 use woad_test_realm::vo;
 
-use super::testing::{lena_registration, anonymous_caller};
+use super::testing::{anonymous_caller, lena_registration};
 use super::*;
-use crate::group_request::testing::{ADA, MIRA, PAT, Fixture};
+use crate::group_request::testing::{ADA, Fixture, MIRA, PAT};
 
 fn certificate(subject: &str, issuer: &str) -> CertificateIdentity {
     CertificateIdentity::from_names(subject, issuer).unwrap()
@@ -50,7 +50,10 @@ fn approver_sees_possible_duplicate_members() {
         duplicates.unwrap().into_iter().map(|(member, likeness)| (member == MIRA, likeness.name())).collect::<Vec<_>>()
     };
     assert_eq!(duplicates(certificate("CN=M. Vogt", "CN=New CA")), [(true, "name")]);
-    assert_eq!(duplicates(certificate("CN=Mira Vogt,O=Lab", "CN=New CA")), [(true, "certificate-name"), (true, "name")]);
+    assert_eq!(
+        duplicates(certificate("CN=Mira Vogt,O=Lab", "CN=New CA")),
+        [(true, "certificate-name"), (true, "name")]
+    );
     assert_eq!(duplicates(certificate("CN=Mira Vogt,O=Lab", "CN=Old CA")), [(true, "certificate"), (true, "name")]);
 }
 
@@ -61,8 +64,13 @@ fn second_registration_becomes_a_second_login_once_the_member_confirms() {
     let (realm, link, ada) = (fixture.realm_row(), fixture.new_link(), fixture.session_caller(ADA));
     fixture.run_operation(|tx| offer_merge(tx, &realm, id, MIRA, &link, &ada));
     assert!(fixture.queued_emails().pop().unwrap().2.contains(link.token.reveal()));
-    assert_eq!(fixture.read_as_system(|seen| seen.user(MIRA)).unwrap().row.certificates.len(), 1, "nothing merges by itself");
-    let merged = |provenance: &Caller| fixture.memory.run(|tx| merge(tx, &realm, &link.token.hash(), provenance)).unwrap();
+    assert_eq!(
+        fixture.read_as_system(|seen| seen.user(MIRA)).unwrap().row.certificates.len(),
+        1,
+        "nothing merges by itself"
+    );
+    let merged =
+        |provenance: &Caller| fixture.memory.run(|tx| merge(tx, &realm, &link.token.hash(), provenance)).unwrap();
     for other in [anonymous_caller(), fixture.session_caller(PAT)] {
         assert_eq!(merged(&other).unwrap_err(), MergeRegistrationError::WrongUser);
     }
@@ -78,16 +86,19 @@ fn second_registration_becomes_a_second_login_once_the_member_confirms() {
 #[test]
 fn a_merge_needs_the_permissions_that_its_author_has_now() {
     use woad_identity::realm::SettingsPatch;
-    use woad_identity::role::{self, RoleHolder, Role};
+    use woad_identity::role::{self, Role, RoleHolder};
 
     use crate::group_request::testing::{CMS, MAX};
 
     let fixture = new_fixture();
     fixture.update_settings(SettingsPatch { registration_groups: Some("cms".into()), ..SettingsPatch::default() });
     let (id, _) = fixture.confirmed_applicant(&NewRegistration { group: Some(CMS), ..lena_registration() });
-    let (realm, link, max, mira) = (fixture.realm_row(), fixture.new_link(), fixture.session_caller(MAX), fixture.session_caller(MIRA));
+    let (realm, link, max, mira) =
+        (fixture.realm_row(), fixture.new_link(), fixture.session_caller(MAX), fixture.session_caller(MIRA));
     fixture.run_operation(|tx| offer_merge(tx, &realm, id, MIRA, &link, &max));
-    fixture.run_operation(|tx| role::grant(tx, &vo(), Role::Administrator, RoleHolder::Group(CMS), None, &Caller::system()));
+    fixture.run_operation(|tx| {
+        role::grant(tx, &vo(), Role::Administrator, RoleHolder::Group(CMS), None, &Caller::system())
+    });
     let merged = fixture.memory.run(|tx| merge(tx, &realm, &link.token.hash(), &mira));
     assert!(matches!(merged, Err(raft_store_core::StoreError::Denied(_))), "{merged:?}");
 }

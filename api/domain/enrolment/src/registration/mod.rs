@@ -12,19 +12,19 @@
 
 mod account;
 mod admit;
-mod submit;
 mod confirm;
 mod decide;
+mod duplicates;
 mod existing_member;
-mod list;
-mod notifications;
-mod merge;
-mod form;
 mod find;
+mod form;
+mod import;
+mod list;
+mod merge;
+mod notifications;
 mod permissions;
 mod resend;
-mod duplicates;
-mod import;
+mod submit;
 
 #[cfg(test)]
 mod merge_test;
@@ -35,23 +35,23 @@ mod tests;
 
 pub use account::CreateAccountError;
 pub(crate) use admit::{AdmitError, admit};
-pub use submit::submit;
 pub use confirm::{confirm, find_by_link};
 pub use decide::{DecideRegistrationError, RegistrationDecision, decide};
-pub use list::{ResolvedRegistration, list, build_view, list_pending};
-pub use notifications::LINK_LIFETIME;
-pub use merge::{MergeRegistrationError, merge, offer_merge};
-pub use form::{SubmitRegistrationError, MAX_NOTES, NewRegistration};
-pub use find::find_request;
-pub use resend::{ResendError, resend};
 pub use duplicates::{DuplicateMatch, find_duplicates};
+pub use find::find_request;
+pub use form::{MAX_NOTES, NewRegistration, SubmitRegistrationError};
 pub use import::import_request;
+pub use list::{ResolvedRegistration, build_view, list, list_pending};
+pub use merge::{MergeRegistrationError, merge, offer_merge};
+pub use notifications::LINK_LIFETIME;
+pub use resend::{ResendError, resend};
+pub use submit::submit;
 
 use std::time::Duration;
 
 use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx, TxDecision};
 use woad_identity::registration::{RegistrationRequest, RegistrationRequests};
-use woad_identity::{ErrorClass, TxResult, RealmId, ClassifiedError, RequestId};
+use woad_identity::{ClassifiedError, ErrorClass, RealmId, RequestId, TxResult};
 
 /// How long a request stays listed after the decision. For that long, its link shows the applicant the result.
 pub const RETENTION: Duration = Duration::from_secs(30 * 86_400);
@@ -86,6 +86,7 @@ fn save_request(
 ) -> Result<StoredRecord<RegistrationRequests>, AbortError> {
     let key = (realm.clone(), id);
     // The only unique value is the link's secret, which is random.
-    tx.put::<RegistrationRequests>(key.clone(), row)?.map_err(|_| AbortError::corrupt("link of a registration request"))?;
+    tx.put::<RegistrationRequests>(key.clone(), row)?
+        .map_err(|_| AbortError::corrupt("link of a registration request"))?;
     tx.get::<RegistrationRequests>(&key)?.ok_or_else(|| AbortError::corrupt("registration request"))
 }

@@ -14,7 +14,7 @@ use woad_identity::user::Users;
 use woad_identity::{Caller, RequestId, domain};
 
 use super::add_duration;
-use crate::email::{LinkRandomness, EmailKind, EmailRequest, EmailRecipient, absolute_url, send};
+use crate::email::{EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, send};
 
 /// The lifetime of a link that confirms a request or sets the first password: long enough to cover holidays and a mail
 /// server outage of several days.

@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord};
 use woad_identity::RealmId;
-use woad_identity::access::{self, WriteAccess, Caller, Permission};
+use woad_identity::access::{self, Caller, Permission, WriteAccess};
 use woad_identity::realm::Realms;
 use woad_identity::registration::RegistrationRequest;
 
@@ -39,7 +39,11 @@ pub(super) fn can_decide(
         Ok(_) => Ok(true),
         // Other denials propagate, so that a caller whose session has ended is told that, and not that nothing is
         // pending.
-        Err(abort) if matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => Ok(false),
+        Err(abort)
+            if matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) =>
+        {
+            Ok(false)
+        }
         Err(abort) => Err(abort),
     }
 }

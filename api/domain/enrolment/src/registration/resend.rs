@@ -8,13 +8,13 @@ use woad_identity::realm::Realms;
 use woad_identity::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
 use woad_identity::text::trim;
 use woad_identity::user::InvalidUserError;
-use woad_identity::{Caller, ErrorClass, TxResult, ClassifiedError, RequestId};
+use woad_identity::{Caller, ClassifiedError, ErrorClass, RequestId, TxResult};
 
 use super::decide::find_for_decision;
 use super::existing_member::find_conflicting_member;
-use super::notifications::{send_confirmation, notify_approved};
 use super::form::build_user_patch;
-use super::{RegistrationNotFoundError, save_request, reject};
+use super::notifications::{notify_approved, send_confirmation};
+use super::{RegistrationNotFoundError, reject, save_request};
 use crate::email::LinkRandomness;
 
 /// An error from resending the email about a registration request.

@@ -4,15 +4,15 @@ use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access;
 use woad_identity::outbox::OutboxError;
-use woad_identity::realm::{RegistrationMode, Realms};
+use woad_identity::realm::{Realms, RegistrationMode};
 use woad_identity::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
-use woad_identity::{Caller, TxResult, RequestId, UserId, domain};
+use woad_identity::{Caller, RequestId, TxResult, UserId, domain};
 
 use super::existing_member::find_conflicting_member;
-use super::notifications::{send_confirmation, notify_existing_member};
-use super::form::{SubmitRegistrationError, NewRegistration};
+use super::form::{NewRegistration, SubmitRegistrationError};
+use super::notifications::{notify_existing_member, send_confirmation};
 use super::permissions::is_trusted;
-use super::{save_request, reject};
+use super::{reject, save_request};
 use crate::email::{LinkRandomness, may_cause_mail};
 
 /// Accepts a registration request and emails the owner of the address to confirm it. `user_id` is the ID that the
@@ -60,7 +60,13 @@ pub fn submit(
     let groups: Vec<String> = row.groups()?.iter().map(ToString::to_string).collect();
     let stored = save_request(tx, &realm.key, id, row)?;
     let changes = json!({ "account": user_id.to_string(), "groups": groups });
-    domain::record_event(tx, &domain::access_from_verified_secret(&realm.key, caller), "registration.apply", &id.to_string(), changes)?;
+    domain::record_event(
+        tx,
+        &domain::access_from_verified_secret(&realm.key, caller),
+        "registration.apply",
+        &id.to_string(),
+        changes,
+    )?;
     Ok(TxDecision::Commit(Ok(stored)))
 }
 

@@ -2,8 +2,8 @@
 
 use raft_store_core::{StoreError, StoredRecord};
 use woad_identity::access::Caller;
-use woad_identity::link::{self, LiveLink, InvalidLinkError};
-use woad_identity::outbox::{self, MessageContent, MessageKind, EmailContent, MessageState};
+use woad_identity::link::{self, InvalidLinkError, LiveLink};
+use woad_identity::outbox::{self, EmailContent, MessageContent, MessageKind, MessageState};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::registration::{RegistrationRequests, RequestStatus};
 use woad_identity::user::User;
@@ -11,8 +11,8 @@ use woad_identity::{RequestId, UserId};
 use woad_test_realm::vo;
 
 use super::*;
-use crate::group_request::testing::Fixture;
 use crate::email::LinkRandomness;
+use crate::group_request::testing::Fixture;
 
 /// The email address of Lena, who has no account yet.
 pub(crate) const LENA: &str = "lena@example.org";
@@ -37,7 +37,11 @@ impl Fixture {
     pub(crate) fn with_registration() -> Self {
         let fixture = Self::new();
         let registration = Some("approval".into());
-        fixture.update_settings(SettingsPatch { registration, registration_groups: Some("cms".into()), ..SettingsPatch::default() });
+        fixture.update_settings(SettingsPatch {
+            registration,
+            registration_groups: Some("cms".into()),
+            ..SettingsPatch::default()
+        });
         fixture
     }
 
@@ -63,7 +67,10 @@ impl Fixture {
         result.map(|request| (request, randomness))
     }
 
-    pub(crate) fn confirm_registration(&self, link: &LinkRandomness) -> Result<StoredRecord<RegistrationRequests>, RegistrationNotFoundError> {
+    pub(crate) fn confirm_registration(
+        &self,
+        link: &LinkRandomness,
+    ) -> Result<StoredRecord<RegistrationRequests>, RegistrationNotFoundError> {
         let (realm, random) = (self.realm_row(), self.random());
         self.memory.run(|tx| confirm(tx, &realm, &link.token.hash(), random, &anonymous_caller())).unwrap()
     }
@@ -117,7 +124,9 @@ impl Fixture {
                 .collect::<Result<Vec<_>, _>>()
         });
         let entries = read.unwrap().into_iter().flatten();
-        let text = |content| if let Some(MessageContent::Email(EmailContent { text, .. })) = content { text } else { String::new() };
+        let text = |content| {
+            if let Some(MessageContent::Email(EmailContent { text, .. })) = content { text } else { String::new() }
+        };
         entries.map(|email| (email.message.row.to, email.message.row.about, text(email.content))).collect()
     }
 }

@@ -8,14 +8,14 @@ use woad_identity::erasure::{self, ErasureScan, ScanOutcome, StepOutcome};
 use woad_identity::outbox::{self, DeliveryOutcome, SenderProcess};
 use woad_identity::realm::SettingsPatch;
 use woad_identity::registration::RequestStatus;
-use woad_identity::role::{self, RoleHolder, Role};
+use woad_identity::role::{self, Role, RoleHolder};
 use woad_identity::user::{self, Email, Label, Provenance, UserPatch};
 use woad_identity::{GroupId, RequestId, UserId};
 use woad_test_realm::vo;
 
-use super::testing::{LENA, lena_registration, anonymous_caller};
+use super::testing::{LENA, anonymous_caller, lena_registration};
 use super::*;
-use crate::group_request::testing::{ADA, CMS, UNMANAGED, MAX, MIRA, PAT, PETRA, Fixture};
+use crate::group_request::testing::{ADA, CMS, Fixture, MAX, MIRA, PAT, PETRA, UNMANAGED};
 
 const DAY: Duration = Duration::from_secs(86_400);
 
@@ -79,9 +79,17 @@ fn applicants_cannot_label_themselves() {
     fixture.approve_registration(request.key.1, &fixture.session_caller(ADA)).unwrap();
     assert_eq!(fixture.user_named("bert").unwrap().labels, std::slice::from_ref(&ignore), "an administrator sets them");
 
-    let cora = NewRegistration { user_name: "cora".into(), email: "c@example.org".into(), group: Some(CMS), ..lena_registration() };
+    let cora = NewRegistration {
+        user_name: "cora".into(),
+        email: "c@example.org".into(),
+        group: Some(CMS),
+        ..lena_registration()
+    };
     let (id, _) = fixture.confirmed_applicant(&cora);
-    fixture.decide_registration(id, &RegistrationDecision::Approve { labels: vec![ignore] }, &fixture.session_caller(MAX)).unwrap().unwrap();
+    fixture
+        .decide_registration(id, &RegistrationDecision::Approve { labels: vec![ignore] }, &fixture.session_caller(MAX))
+        .unwrap()
+        .unwrap();
     assert_eq!(fixture.user_named("cora").unwrap().labels, [], "a group's manager does not");
 
     let (role, system) = (Role::UserAdministrator, Caller::system());
@@ -98,7 +106,9 @@ fn finish_erasing(fixture: &Fixture, pseudonym: UserId) {
     loop {
         match fixture.memory.with_view(|view| erasing.scan_next(view)).unwrap() {
             ScanOutcome::Found(step) => {
-                while fixture.memory.run(|tx| erasure::apply_step(tx, &at, &step, &job)).unwrap() == StepOutcome::Repeat {}
+                while fixture.memory.run(|tx| erasure::apply_step(tx, &at, &step, &job)).unwrap() == StepOutcome::Repeat
+                {
+                }
             }
             ScanOutcome::Continue => {}
             ScanOutcome::Finished => break,
@@ -112,9 +122,14 @@ fn applicant_does_not_get_the_user_name_of_an_erased_user() {
     fixture.run_operation(|tx| erasure::erase(tx, &vo(), MIRA, pseudonym, &system));
     finish_erasing(&fixture, pseudonym);
     let (id, _) = fixture.confirmed_applicant(&NewRegistration { user_name: "mira".into(), ..lena_registration() });
-    assert_eq!(fixture.approve_registration(id, &fixture.session_caller(ADA)).unwrap().0.row.user_name, "mira2", "this is somebody else");
+    assert_eq!(
+        fixture.approve_registration(id, &fixture.session_caller(ADA)).unwrap().0.row.user_name,
+        "mira2",
+        "this is somebody else"
+    );
 
-    let (id, _) = fixture.confirmed_applicant(&NewRegistration { email: "mira@example.org".into(), ..lena_registration() });
+    let (id, _) =
+        fixture.confirmed_applicant(&NewRegistration { email: "mira@example.org".into(), ..lena_registration() });
     let error = fixture.approve_registration(id, &fixture.session_caller(ADA)).unwrap_err();
     assert_eq!(error, DecideRegistrationError::Account(CreateAccountError::Erased), "this may be the same person");
     fixture.run_operation(|tx| erasure::readmit(tx, &vo(), "mira", &system));
@@ -152,7 +167,10 @@ fn link_confirms_its_own_request_and_deletes_others_with_the_address() {
     let (_, second) = fixture.submit_registration(&eve, &anonymous_caller()).unwrap();
     assert_eq!(fixture.queued_emails().len(), 2, "neither mail takes the place of the other");
     assert_eq!(fixture.confirm_registration(&first).unwrap().row.given_name, "Lena");
-    assert_eq!((fixture.find_registration(&second), fixture.confirm_registration(&second)), (None, Err(RegistrationNotFoundError)));
+    assert_eq!(
+        (fixture.find_registration(&second), fixture.confirm_registration(&second)),
+        (None, Err(RegistrationNotFoundError))
+    );
 }
 
 #[test]
@@ -167,7 +185,12 @@ fn unconfirmed_request_expires_and_reserves_nothing() {
     assert_eq!(approved.row.user_name, "lena2", "the name was taken meanwhile, and the person is told the new one");
     assert!(fixture.queued_emails().iter().any(|(to, _, text)| to == LENA && text.contains("lena2")));
 
-    let (_, link) = fixture.submit_registration(&NewRegistration { email: "x@example.org".into(), ..lena_registration() }, &anonymous_caller()).unwrap();
+    let (_, link) = fixture
+        .submit_registration(
+            &NewRegistration { email: "x@example.org".into(), ..lena_registration() },
+            &anonymous_caller(),
+        )
+        .unwrap();
     fixture.advance_time(7 * DAY);
     assert_eq!(fixture.confirm_registration(&link), Err(RegistrationNotFoundError));
 }
@@ -261,7 +284,10 @@ fn managers_decide_only_requests_for_their_group() {
         found.into_iter().map(|request| request.key.1).collect()
     };
     assert_eq!(waiting_for(&fixture.session_caller(ADA)), [ours, others]);
-    assert_eq!((waiting_for(&fixture.session_caller(MAX)), waiting_for(&fixture.session_caller(PETRA))), (vec![ours], vec![]));
+    assert_eq!(
+        (waiting_for(&fixture.session_caller(MAX)), waiting_for(&fixture.session_caller(PETRA))),
+        (vec![ours], vec![])
+    );
     assert_eq!(waiting_for(&fixture.session_caller(MIRA)), []);
     let denied = fixture.decide_registration(others, &rejection("", false), &fixture.session_caller(MAX));
     assert!(matches!(denied, Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
@@ -269,14 +295,20 @@ fn managers_decide_only_requests_for_their_group() {
     let nora = fixture.read_as_system(|seen| seen.user_by_name("nora")).unwrap().key.1;
     assert_eq!(fixture.read_as_system(|seen| seen.user_groups(nora)).len(), 1);
     let free = NewRegistration { group: Some(UNMANAGED), ..lena_registration() };
-    assert_eq!(fixture.submit_registration(&free, &anonymous_caller()).unwrap_err(), SubmitRegistrationError::GroupNotOffered);
+    assert_eq!(
+        fixture.submit_registration(&free, &anonymous_caller()).unwrap_err(),
+        SubmitRegistrationError::GroupNotOffered
+    );
 }
 
 #[test]
 fn rejected_applicant_is_told_the_reason_if_the_address_is_verified() {
     let fixture = Fixture::with_registration();
     let (id, link) = fixture.confirmed_applicant(&lena_registration());
-    fixture.decide_registration(id, &rejection("Only for members of the institute.", true), &fixture.session_caller(ADA)).unwrap().unwrap();
+    fixture
+        .decide_registration(id, &rejection("Only for members of the institute.", true), &fixture.session_caller(ADA))
+        .unwrap()
+        .unwrap();
     assert_eq!(status(&fixture, &link), Some(RequestStatus::Rejected));
     assert!(fixture.queued_emails().pop().unwrap().2.contains("Only for members of the institute."));
     assert!(fixture.user_named("lena").is_none());
@@ -313,7 +345,11 @@ fn open_realm_needs_no_approval() {
     assert_eq!(fixture.confirm_registration(&link).unwrap().row.status().unwrap(), RequestStatus::Approved);
     assert!(fixture.password_link(&link).is_ok(), "the same link leads to the password");
     assert!(fixture.user_named("lena").unwrap().emails[0].verified);
-    let (id, _) = fixture.confirmed_applicant(&NewRegistration { email: "n@lab.example".into(), group: Some(CMS), ..lena_registration() });
+    let (id, _) = fixture.confirmed_applicant(&NewRegistration {
+        email: "n@lab.example".into(),
+        group: Some(CMS),
+        ..lena_registration()
+    });
     fixture.approve_registration(id, &fixture.session_caller(MAX)).unwrap();
 }
 
@@ -342,21 +378,33 @@ fn missing_and_invalid_fields_are_reported() {
     fixture.approve_registration(id, &ada).unwrap();
     assert_eq!(fixture.user_named("lena").unwrap().affiliation, "Lab");
     fixture.update_settings(SettingsPatch { registration: Some("off".into()), ..SettingsPatch::default() });
-    assert_eq!(fixture.submit_registration(&lena_registration(), &anonymous_caller()).unwrap_err(), SubmitRegistrationError::Closed);
+    assert_eq!(
+        fixture.submit_registration(&lena_registration(), &anonymous_caller()).unwrap_err(),
+        SubmitRegistrationError::Closed
+    );
 }
 
 #[test]
 fn anonymous_callers_cannot_cause_email_floods() {
     let fixture = Fixture::with_registration();
-    let sent = (0..20).filter(|_| fixture.submit_registration(&lena_registration(), &anonymous_caller()).is_ok()).count();
+    let sent =
+        (0..20).filter(|_| fixture.submit_registration(&lena_registration(), &anonymous_caller()).is_ok()).count();
     assert!((1..10).contains(&sent), "{sent}");
-    assert!(fixture.submit_registration(&lena_registration(), &fixture.session_caller(ADA)).is_ok(), "whoever decides is no stranger");
+    assert!(
+        fixture.submit_registration(&lena_registration(), &fixture.session_caller(ADA)).is_ok(),
+        "whoever decides is no stranger"
+    );
 }
 
 #[test]
 fn an_email_about_a_member_goes_to_the_stored_address() {
     let fixture = Fixture::with_registration();
     fixture.insert_user(woad_identity::UserId([0x55; 16]), "strasse", "", None);
-    fixture.submit_registration(&NewRegistration { email: "straße@example.org".into(), ..lena_registration() }, &anonymous_caller()).unwrap();
+    fixture
+        .submit_registration(
+            &NewRegistration { email: "straße@example.org".into(), ..lena_registration() },
+            &anonymous_caller(),
+        )
+        .unwrap();
     assert_eq!(fixture.queued_emails()[0].0, "strasse@example.org");
 }

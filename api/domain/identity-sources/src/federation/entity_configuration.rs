@@ -28,7 +28,8 @@ pub fn is_federated(source: &SourceConfig) -> bool {
 /// Parses the key with which Woad authenticates as a client of a federated provider.
 #[must_use]
 pub fn parse_client_key(source: &SourceConfig) -> Option<EntityKey> {
-    let lines = source.secret(identity_source::PRIVATE_KEY).lines().map(str::trim).filter(|line| !line.starts_with("-----"));
+    let lines =
+        source.secret(identity_source::PRIVATE_KEY).lines().map(str::trim).filter(|line| !line.starts_with("-----"));
     EntityKey::parse(&Zeroizing::new(BASE64_STANDARD.decode(Zeroizing::new(lines.collect::<String>())).ok()?))
 }
 
@@ -47,12 +48,22 @@ pub(crate) fn build_signed_request(source: &SourceConfig, query: &str, jti: &str
     let pairs = form_urlencoded::parse(query.as_bytes());
     let mut claims: JsonObject = pairs.map(|(name, text)| (name.to_string(), value(&name, &text))).collect();
     let (client_id, issuer) = (source.text(identity_source::CLIENT_ID), source.text(identity_source::ISSUER));
-    let jwt_claims =
-        [("iss", json!(client_id)), ("aud", json!(issuer)), ("jti", json!(jti)), ("iat", json!(now)), ("exp", json!(now + 300))];
+    let jwt_claims = [
+        ("iss", json!(client_id)),
+        ("aud", json!(issuer)),
+        ("jti", json!(jti)),
+        ("iat", json!(now)),
+        ("exp", json!(now + 300)),
+    ];
     claims.extend(jwt_claims.map(|(name, value)| (name.to_owned(), value)));
-    let object = parse_client_key(source).and_then(|key| key.sign("oauth-authz-req+jwt", &claims.into())).unwrap_or_default();
-    let query_pairs =
-        [("response_type", "code"), ("client_id", client_id), ("scope", source.text(identity_source::SCOPES)), ("request", &object)];
+    let object =
+        parse_client_key(source).and_then(|key| key.sign("oauth-authz-req+jwt", &claims.into())).unwrap_or_default();
+    let query_pairs = [
+        ("response_type", "code"),
+        ("client_id", client_id),
+        ("scope", source.text(identity_source::SCOPES)),
+        ("request", &object),
+    ];
     form_urlencoded::Serializer::new(String::new()).extend_pairs(query_pairs).finish()
 }
 
@@ -62,7 +73,8 @@ fn build_relying_party_metadata(realm: &StoredRecord<Realms>, sources: &[SourceC
         values.dedup();
         values
     };
-    let scopes = distinct(sources.iter().flat_map(|source| source.items(identity_source::SCOPES)).map(str::to_owned).collect());
+    let scopes =
+        distinct(sources.iter().flat_map(|source| source.items(identity_source::SCOPES)).map(str::to_owned).collect());
     json!({
         "client_name": realm.row.display_name,
         "client_registration_types": ["automatic"],
@@ -85,16 +97,22 @@ pub fn build_claims(read: &impl Read, realm: &StoredRecord<Realms>, key: &Entity
     let mut metadata =
         JsonObject::from_iter([("federation_entity".to_owned(), json!({ "organization_name": row.display_name }))]);
     if !row.federation_anchors.is_empty()
-        && let Value::Object(mut provider) = build_document(row, read.level(), &realm_scope::list_known(read, &realm.key)?)
+        && let Value::Object(mut provider) =
+            build_document(row, read.level(), &realm_scope::list_known(read, &realm.key)?)
     {
         provider.insert("client_registration_types_supported".to_owned(), json!(["explicit", "automatic"]));
-        provider.insert("federation_registration_endpoint".to_owned(), endpoint_url(&row.issuer, REGISTRATION_PATH).into());
+        provider
+            .insert("federation_registration_endpoint".to_owned(), endpoint_url(&row.issuer, REGISTRATION_PATH).into());
         metadata.insert(PROVIDER_ENTITY_TYPE.to_owned(), provider.into());
     }
     let federated = SourceConfig::list(read, &realm.key)?.into_iter().filter(is_federated);
-    let sources: Vec<_> =
-        federated.filter_map(|source| SourceConfig::load(read, &realm.key, &source.id).transpose()).collect::<Result<_, _>>()?;
-    metadata.extend((!sources.is_empty()).then(|| (RELYING_PARTY_ENTITY_TYPE.to_owned(), build_relying_party_metadata(realm, &sources))));
+    let sources: Vec<_> = federated
+        .filter_map(|source| SourceConfig::load(read, &realm.key, &source.id).transpose())
+        .collect::<Result<_, _>>()?;
+    metadata.extend(
+        (!sources.is_empty())
+            .then(|| (RELYING_PARTY_ENTITY_TYPE.to_owned(), build_relying_party_metadata(realm, &sources))),
+    );
     let mark = |mark| json!({ "trust_mark_type": trust_mark_type(mark), "trust_mark": mark });
     let mut claims = json!({
         "iss": row.issuer, "sub": row.issuer, "iat": now, "exp": now + LIFETIME_SECONDS, "jwks": { "keys": [key.to_public_jwk()] }, "metadata": metadata,

@@ -72,7 +72,11 @@ fn merge_options<T>(upper: Option<T>, lower: Option<T>, combine: impl FnOnce(T, 
     }
 }
 
-fn merge_equal(upper: Option<Value>, lower: Option<Value>, reason: &'static str) -> Result<Option<Value>, &'static str> {
+fn merge_equal(
+    upper: Option<Value>,
+    lower: Option<Value>,
+    reason: &'static str,
+) -> Result<Option<Value>, &'static str> {
     let differ = match (&upper, &lower) {
         (Some(Value::Array(left)), Some(Value::Array(other))) => !is_subset(left, other) || !is_subset(other, left),
         (Some(left), Some(other)) => left != other,
@@ -86,14 +90,16 @@ impl ParameterPolicy {
         let parsed =
             Self::deserialize(Value::Object(members.clone())).ok().filter(|_| !members.values().any(is_too_long));
         let parsed = parsed.ok_or("an operator has a value of the wrong type, or more than 256 values")?;
-        let [value, default] = [parsed.value, parsed.default].map(|value| value.map(|value| to_operator_value(parameter, value)));
+        let [value, default] =
+            [parsed.value, parsed.default].map(|value| value.map(|value| to_operator_value(parameter, value)));
         Self { value, default, ..parsed }.validate()
     }
 
     /// Rejects the operator combinations that the specification does not allow.
     fn validate(self) -> Result<Self, &'static str> {
-        let within =
-            |subset: Option<&[Value]>, superset: Option<&[Value]>| subset.zip(superset).is_none_or(|(subset, superset)| is_subset(subset, superset));
+        let within = |subset: Option<&[Value]>, superset: Option<&[Value]>| {
+            subset.zip(superset).is_none_or(|(subset, superset)| is_subset(subset, superset))
+        };
         let (add, subset_of, superset_of) =
             (self.add.as_deref(), self.subset_of.as_deref(), self.superset_of.as_deref());
         let is_about_lists = add.or(subset_of).or(superset_of).is_some();
@@ -151,7 +157,9 @@ impl ParameterPolicy {
             current = intersection(list(current)?, &allowed).into();
         }
         match self.superset_of {
-            Some(needed) if !is_subset(&needed, &list(current.clone())?) => Err("the value does not contain all of superset_of"),
+            Some(needed) if !is_subset(&needed, &list(current.clone())?) => {
+                Err("the value does not contain all of superset_of")
+            }
             _ => Ok(Some(current)),
         }
     }
@@ -174,14 +182,18 @@ impl MetadataPolicy {
         for (parameter, members) in lower {
             let upper = self.0.remove(parameter).unwrap_or_default();
             let combine = ParameterPolicy::parse(parameter, members).and_then(|lower| upper.merge(lower));
-            self.0.insert(parameter.clone(), combine.map_err(|reason| format!("{}: {reason}", to_single_line(parameter, 80)))?);
+            self.0.insert(
+                parameter.clone(),
+                combine.map_err(|reason| format!("{}: {reason}", to_single_line(parameter, 80)))?,
+            );
         }
         Ok(())
     }
 
     pub(super) fn apply(self, mut metadata: JsonObject) -> Result<JsonObject, String> {
         for (parameter, operators) in self.0 {
-            let current = operators.apply(metadata.remove(&parameter).map(|original| to_operator_value(&parameter, original)));
+            let current =
+                operators.apply(metadata.remove(&parameter).map(|original| to_operator_value(&parameter, original)));
             match current.map_err(|reason| format!("{}: {reason}", to_single_line(&parameter, 80)))? {
                 Some(Value::Array(items)) if parameter == SCOPE => {
                     metadata

@@ -41,7 +41,7 @@ fn value_sets_or_removes_and_merges_only_with_its_equal() {
 fn add_skips_duplicates_and_merges_to_the_union() {
     assert_resolves_to(json!(["a"]), &[json!({"add": ["a", "b"]}), json!({"add": ["c", "b"]})], json!(["a", "b", "c"]));
     assert_resolves_to(ABSENT, &[json!({"add": ["a"], "default": ["b"]})], json!(["a"]));
-    assert_rejected(json!("a"), &[json!({"add": ["b"]})], "no list");
+    assert_rejected(json!("a"), &[json!({"add": ["b"]})], "not a list");
     assert_rejected(ABSENT, &[json!({"add": "b"})], "wrong type");
 }
 
@@ -60,7 +60,7 @@ fn one_of_checks_and_merges_to_an_intersection_that_is_not_empty() {
     assert_resolves_to(ABSENT, &both, ABSENT);
     assert_rejected(json!("a"), &both, "not in one_of");
     assert_rejected(json!("c"), &both, "not in one_of");
-    assert_rejected(ABSENT, &[json!({"one_of": ["a"]}), json!({"one_of": ["c"]})], "leaves nothing");
+    assert_rejected(ABSENT, &[json!({"one_of": ["a"]}), json!({"one_of": ["c"]})], "one_of is empty");
 }
 
 #[test]

@@ -3,18 +3,18 @@
 //!
 //! Times are seconds since the Unix epoch. Errors are messages for logs and for the entity's operator.
 
-mod trust_chain;
-mod trust_mark;
 pub mod entity_configuration;
 mod metadata_policy;
 mod statement;
+mod trust_chain;
+mod trust_mark;
 
 #[cfg(test)]
 mod metadata_policy_test;
 
+pub use statement::{EntityStatement, STATEMENT_TYPE, configuration_url};
 pub use trust_chain::TrustChain;
 pub use trust_mark::TrustMark;
-pub use statement::{STATEMENT_TYPE, EntityStatement, configuration_url};
 
 /// The entity type of an OpenID provider.
 pub const PROVIDER_ENTITY_TYPE: &str = "openid_provider";

@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use url::Url;
 use woad_identity::client::{AssertionAlg, KeySet, LEEWAY_SECONDS, verify_jwt_signature};
-use woad_identity::openid_federation::{CONFIGURATION_PATH, is_entity_id, decode_unverified};
+use woad_identity::openid_federation::{CONFIGURATION_PATH, decode_unverified, is_entity_id};
 
 use super::JsonObject;
 
@@ -85,12 +85,13 @@ impl EntityStatement {
     /// # Errors
     /// A description of why the statement is invalid.
     pub fn parse(jwt: &str, now: u64) -> Result<Self, String> {
-        let claims =
-            decode_unverified::<StatementClaims>(jwt.trim()).filter(|claims| is_entity_id(&claims.iss) && is_entity_id(&claims.sub));
+        let claims = decode_unverified::<StatementClaims>(jwt.trim())
+            .filter(|claims| is_entity_id(&claims.iss) && is_entity_id(&claims.sub));
         let claims = claims.ok_or("the document is not an entity statement whose iss and sub are https URLs")?;
         let describe_error = |reason| format!("the statement of {} about {} {reason}", claims.iss, claims.sub);
         let expires_at = claims.exp.and_then(|_| expiry_if_current(claims.iat, claims.exp, now));
-        let expires_at = expires_at.ok_or_else(|| describe_error("has expired, is not valid yet, or lacks iat or exp"))?;
+        let expires_at =
+            expires_at.ok_or_else(|| describe_error("has expired, is not valid yet, or lacks iat or exp"))?;
         let keys = KeySet::parse(&claims.jwks.to_string()).map_err(|_| describe_error("has no public key in jwks"))?;
         if !claims.crit.is_empty() {
             return Err(describe_error("has unsupported critical claims"));

@@ -5,7 +5,7 @@ use woad_identity::openid_federation::TrustAnchor;
 
 use super::JsonObject;
 use super::metadata_policy::MetadataPolicy;
-use super::statement::{NamingConstraints, EntityStatement};
+use super::statement::{EntityStatement, NamingConstraints};
 
 /// A trust chain whose signatures and constraints have been verified.
 #[derive(Clone, Debug)]
@@ -47,7 +47,10 @@ impl TrustChain {
         let lower = [&leaf].into_iter().chain(&subordinate_statements);
         for (lower, upper) in lower.zip(subordinate_statements.iter().chain([&anchor])) {
             if lower.claims.iss != upper.claims.sub {
-                return Err(format!("the statement of {} is about {}, not about {}", upper.claims.iss, upper.claims.sub, lower.claims.iss));
+                return Err(format!(
+                    "the statement of {} is about {}, not about {}",
+                    upper.claims.iss, upper.claims.sub, lower.claims.iss
+                ));
             }
             lower.verify_signature(&upper.keys)?;
         }
@@ -79,7 +82,11 @@ impl TrustChain {
     /// Returns the earliest expiry time of the chain's statements.
     #[must_use]
     pub fn expires_at(&self) -> u64 {
-        self.subordinate_statements.iter().chain([&self.anchor]).map(|statement| statement.expires_at).fold(self.leaf.expires_at, u64::min)
+        self.subordinate_statements
+            .iter()
+            .chain([&self.anchor])
+            .map(|statement| statement.expires_at)
+            .fold(self.leaf.expires_at, u64::min)
     }
 
     /// Resolves the leaf's metadata for one entity type: its own metadata, overridden by its immediate superior's, with
@@ -89,18 +96,32 @@ impl TrustChain {
     /// When the leaf is not of this type, the policies conflict, or its metadata violates them.
     pub fn resolve_metadata(&self, entity_type: &str) -> Result<JsonObject, String> {
         let forbids = |item: &EntityStatement| {
-            item.claims.constraints.allowed_entity_types.as_ref().is_some_and(|list| !list.iter().any(|item| item == entity_type))
+            item.claims
+                .constraints
+                .allowed_entity_types
+                .as_ref()
+                .is_some_and(|list| !list.iter().any(|item| item == entity_type))
         };
-        let leaf = self.leaf.claims.metadata.get(entity_type).filter(|_| !self.subordinate_statements.iter().any(forbids));
-        let mut metadata =
-            leaf.cloned().ok_or_else(|| format!("{} has no entity type {entity_type} under {}", self.leaf.subject(), self.anchor()))?;
-        metadata.extend(self.subordinate_statements.first().and_then(|item| item.claims.metadata.get(entity_type)).cloned().unwrap_or_default());
+        let leaf =
+            self.leaf.claims.metadata.get(entity_type).filter(|_| !self.subordinate_statements.iter().any(forbids));
+        let mut metadata = leaf.cloned().ok_or_else(|| {
+            format!("{} has no entity type {entity_type} under {}", self.leaf.subject(), self.anchor())
+        })?;
+        metadata.extend(
+            self.subordinate_statements
+                .first()
+                .and_then(|item| item.claims.metadata.get(entity_type))
+                .cloned()
+                .unwrap_or_default(),
+        );
         let mut policy = MetadataPolicy::default();
         for EntityStatement { claims, .. } in self.subordinate_statements.iter().rev() {
-            let merged =
-                policy.merge(claims.metadata_policy.get(entity_type).into_iter().flatten(), &claims.metadata_policy_crit);
+            let merged = policy
+                .merge(claims.metadata_policy.get(entity_type).into_iter().flatten(), &claims.metadata_policy_crit);
             merged.map_err(|reason| format!("the policy of {} can't be used: {reason}", claims.iss))?;
         }
-        policy.apply(metadata).map_err(|reason| format!("the metadata violates the policies under {}: {reason}", self.anchor()))
+        policy
+            .apply(metadata)
+            .map_err(|reason| format!("the metadata violates the policies under {}: {reason}", self.anchor()))
     }
 }

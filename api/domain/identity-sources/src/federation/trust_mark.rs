@@ -5,8 +5,8 @@ use serde_json::Value;
 use woad_identity::client::KeySet;
 use woad_identity::openid_federation::decode_unverified;
 
-use super::trust_chain::TrustChain;
 use super::statement::{expiry_if_current, is_signed_by};
+use super::trust_chain::TrustChain;
 
 /// The maximum number of marks of one type that are checked. Each may have a different issuer, whose trust chain must
 /// be fetched.
@@ -36,7 +36,8 @@ pub struct TrustMark {
 /// Returns the unverified claims and the expiry time of a JWT, if it has this trust mark type and subject and is
 /// currently valid.
 fn parse_current_claims(jwt: &str, (mark_type, subject): (&str, &str), now: u64) -> Option<(TrustMarkClaims, u64)> {
-    let claims = decode_unverified::<TrustMarkClaims>(jwt).filter(|claims| claims.trust_mark_type == mark_type && claims.sub == subject)?;
+    let claims = decode_unverified::<TrustMarkClaims>(jwt)
+        .filter(|claims| claims.trust_mark_type == mark_type && claims.sub == subject)?;
     expiry_if_current(claims.iat, claims.exp, now).map(|expires_at| (claims, expires_at))
 }
 
@@ -49,7 +50,9 @@ impl TrustChain {
         let mark = |text: &str| {
             let (claims, mut expires_at) = parse_current_claims(text, (mark_type, self.leaf.subject()), now)?;
             let issuers = anchor.trust_mark_issuers.get(mark_type);
-            issuers.map_or(claims.iss == anchor.sub, |list| list.is_empty() || list.contains(&claims.iss)).then_some(())?;
+            issuers
+                .map_or(claims.iss == anchor.sub, |list| list.is_empty() || list.contains(&claims.iss))
+                .then_some(())?;
             if let Some(owner) = anchor.trust_mark_owners.get(mark_type) {
                 let (jwt, keys) = (claims.delegation.as_ref()?, KeySet::parse(&owner.get("jwks")?.to_string()).ok()?);
                 let (delegation, delegation_expires_at) = parse_current_claims(jwt, (mark_type, &claims.iss), now)?;
@@ -59,7 +62,8 @@ impl TrustChain {
             }
             Some(TrustMark { jwt: text.to_owned(), issuer: claims.iss, expires_at })
         };
-        let list = self.leaf.claims.trust_marks.iter().filter_map(|item| item.get("trust_mark").and_then(Value::as_str));
+        let list =
+            self.leaf.claims.trust_marks.iter().filter_map(|item| item.get("trust_mark").and_then(Value::as_str));
         list.filter_map(mark).take(MAX_MARKS_PER_TYPE).collect()
     }
 

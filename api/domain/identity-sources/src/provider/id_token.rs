@@ -51,7 +51,11 @@ impl UpstreamIdentity {
     /// Returns `None` if the claims contain no valid subject.
     #[must_use]
     pub fn from_claims(source: &SourceConfig, claims: Map<String, Value>) -> Option<Self> {
-        let name = if source.kind == identity_source::SourceKind::Oidc { "sub" } else { source.text(identity_source::ID_FROM) };
+        let name = if source.kind == identity_source::SourceKind::Oidc {
+            "sub"
+        } else {
+            source.text(identity_source::ID_FROM)
+        };
         let subject = Claims::from_json(&claims).first(name).filter(|it| is_valid_subject(it))?.to_owned();
         let claimed = claims.get("iss").and_then(Value::as_str).filter(|issuer| is_accepted_issuer(source, issuer));
         let issuer = claimed.unwrap_or(source.text(identity_source::ISSUER)).to_owned();
@@ -92,9 +96,12 @@ pub fn verify_id_token(
     (token, keys): (&str, &KeySet),
     now: u64,
 ) -> Result<UpstreamIdentity, UpstreamIdTokenError> {
-    let algorithms: Vec<AssertionAlg> = source.items(identity_source::ALGORITHMS).filter_map(AssertionAlg::by_name).collect();
-    let signed = verify_jwt_signature(token, &["", "JWT"], &algorithms, keys).ok_or(UpstreamIdTokenError::InvalidSignature)?;
-    let claims: Map<String, Value> = serde_json::from_slice(&signed).map_err(|_| UpstreamIdTokenError::InvalidClaim("content"))?;
+    let algorithms: Vec<AssertionAlg> =
+        source.items(identity_source::ALGORITHMS).filter_map(AssertionAlg::by_name).collect();
+    let signed =
+        verify_jwt_signature(token, &["", "JWT"], &algorithms, keys).ok_or(UpstreamIdTokenError::InvalidSignature)?;
+    let claims: Map<String, Value> =
+        serde_json::from_slice(&signed).map_err(|_| UpstreamIdTokenError::InvalidClaim("content"))?;
     let text = |name: &str| claims.get(name).and_then(Value::as_str);
     let time = |name: &str| claims.get(name).and_then(Value::as_f64);
     let issuer = text("iss").unwrap_or_default();
@@ -112,13 +119,20 @@ pub fn verify_id_token(
         ("iat", time("iat").is_some_and(|issued_at| issued_at <= now + LEEWAY_SECONDS)),
         ("nbf", time("nbf").is_none_or(|not_before| not_before <= now + LEEWAY_SECONDS)),
         ("nonce", text("nonce").is_some_and(|nonce| nonce.as_bytes().ct_eq(login_state.nonce().as_bytes()).into())),
-        ("auth_time", min_auth_time.zip(time("auth_time")).is_none_or(|(after, auth_time)| after <= auth_time + LEEWAY_SECONDS)),
+        (
+            "auth_time",
+            min_auth_time.zip(time("auth_time")).is_none_or(|(after, auth_time)| after <= auth_time + LEEWAY_SECONDS),
+        ),
         ("sub", text("sub").is_some_and(is_valid_subject)),
     ];
     if let Some((claim, _)) = checks.into_iter().find(|(_, is_valid)| !is_valid) {
         return Err(UpstreamIdTokenError::InvalidClaim(claim));
     }
     let methods = || ["acr", "amr"].into_iter().flat_map(|name| claimed.get_all(name).unwrap_or_default());
-    let used_mfa = source.items(identity_source::SECOND_FACTOR).any(|accepted| methods().any(|method| method == accepted));
-    Ok(UpstreamIdentity { used_mfa, ..UpstreamIdentity::from_claims(source, claims).ok_or(UpstreamIdTokenError::InvalidClaim("sub"))? })
+    let used_mfa =
+        source.items(identity_source::SECOND_FACTOR).any(|accepted| methods().any(|method| method == accepted));
+    Ok(UpstreamIdentity {
+        used_mfa,
+        ..UpstreamIdentity::from_claims(source, claims).ok_or(UpstreamIdTokenError::InvalidClaim("sub"))?
+    })
 }

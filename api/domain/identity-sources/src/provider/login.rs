@@ -3,15 +3,15 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access_blocker::AccessBlocker;
-use woad_identity::realm::{RegistrationMode, Realm, Realms};
+use woad_identity::realm::{Realm, Realms, RegistrationMode};
 use woad_identity::signin::{self, NewSession, SignInProgress};
 use woad_identity::user::{self, LinkedIdentity, Provenance};
 use woad_identity::{Caller, TxResult, domain, session};
 use woad_settings::identity_source;
 
 use super::id_token::UpstreamIdentity;
-use crate::mapping::MappedUser;
 use crate::account_matching::{AccountMatch, match_account};
+use crate::mapping::MappedUser;
 use crate::source::SourceConfig;
 use crate::upsert::record_sign_in;
 
@@ -40,7 +40,8 @@ pub fn decide_login(
     (user, account): (&MappedUser, &LinkedIdentity),
 ) -> Result<LoginDecision, AbortError> {
     let must_register = user.verified_email().is_none() && realm.registration()? != RegistrationMode::Off;
-    let can_create = source.text(identity_source::NEWCOMERS) == "create" && !source.is_on(identity_source::SCIM) && !must_register;
+    let can_create =
+        source.text(identity_source::NEWCOMERS) == "create" && !source.is_on(identity_source::SCIM) && !must_register;
     Ok(match match_account(read, source, user, Some(account))? {
         Ok(AccountMatch::Linked(_)) => LoginDecision::LinkedAccount,
         Ok(AccountMatch::Managed(_) | AccountMatch::Movable(_)) => LoginDecision::Upsert,
@@ -66,7 +67,8 @@ pub fn complete_login(
         Some(user) if source.is_current(tx)? => record_sign_in(tx, source, user)?,
         _ => return Ok(TxDecision::NoWrite(Ok(None))),
     };
-    let provenance = if user.row.is_from_source(&source.id) { Provenance::IdentitySource } else { Provenance::SelfService };
+    let provenance =
+        if user.row.is_from_source(&source.id) { Provenance::IdentitySource } else { Provenance::SelfService };
     for other in &identity.identifiers {
         // An identifier that cannot be linked, for example because of the limit, does not block the sign-in.
         if let Ok(updated) =
@@ -99,6 +101,12 @@ pub fn record_missing_groups(
     };
     let result = if too_many { "refused" } else { source.text(identity_source::GROUPS_ABSENT) };
     let (actor, changes) = (source.as_caller(caller), json!({ "user": user.key.1.to_string(), "result": result }));
-    domain::record_event(tx, &domain::access_from_verified_secret(&source.realm, &actor), "idm.groups_missing", source.id.as_str(), changes)?;
+    domain::record_event(
+        tx,
+        &domain::access_from_verified_secret(&source.realm, &actor),
+        "idm.groups_missing",
+        source.id.as_str(),
+        changes,
+    )?;
     Ok(TxDecision::Commit(()))
 }

@@ -11,7 +11,7 @@ use subtle::ConstantTimeEq as _;
 use url::form_urlencoded::Serializer;
 use woad_identity::continuation;
 use woad_identity::realm::Realm;
-use woad_identity::{SourceId, RealmId, discovery};
+use woad_identity::{RealmId, SourceId, discovery};
 use woad_settings::identity_source::{self, SourceKind};
 
 use super::metadata::{ProviderMetadata, is_accepted_issuer};
@@ -95,8 +95,15 @@ impl UpstreamLoginState {
     /// Creates the state for a new sign-in. `reauthenticate_at` is the current time in seconds if an existing session at the
     /// provider is not enough.
     #[must_use]
-    pub fn new(source: &SourceConfig, random: &[u8; 32], links: bool, reauthenticate_at: Option<u64>, destination: &str) -> Self {
-        let destination = if destination.len() <= MAX_CONTINUATION_BYTES { destination.to_owned() } else { String::new() };
+    pub fn new(
+        source: &SourceConfig,
+        random: &[u8; 32],
+        links: bool,
+        reauthenticate_at: Option<u64>,
+        destination: &str,
+    ) -> Self {
+        let destination =
+            if destination.len() <= MAX_CONTINUATION_BYTES { destination.to_owned() } else { String::new() };
         Self {
             manager: source.id.to_string(),
             secret: BASE64_URL_SAFE_NO_PAD.encode(random),
@@ -111,7 +118,12 @@ impl UpstreamLoginState {
     /// # Errors
     /// When storage fails, or this node is sealed.
     pub fn to_cookie(&self, read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
-        continuation::sign(read, realm, continuation::ContinuationKind::UpstreamLogin, &serde_json::to_vec(self).unwrap_or_default())
+        continuation::sign(
+            read,
+            realm,
+            continuation::ContinuationKind::UpstreamLogin,
+            &serde_json::to_vec(self).unwrap_or_default(),
+        )
     }
 
     /// Decodes the cookie's value and loads its identity source. Returns `None` if the value is invalid or expired, or
@@ -119,13 +131,21 @@ impl UpstreamLoginState {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn from_cookie(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<(Self, SourceConfig)>, AbortError> {
-        let opened = continuation::verify(read, realm, continuation::ContinuationKind::UpstreamLogin, text, MAX_LOGIN_DURATION)?;
+    pub fn from_cookie(
+        read: &impl Read,
+        realm: &RealmId,
+        text: &str,
+    ) -> Result<Option<(Self, SourceConfig)>, AbortError> {
+        let opened =
+            continuation::verify(read, realm, continuation::ContinuationKind::UpstreamLogin, text, MAX_LOGIN_DURATION)?;
         let Some(login_state) = opened.and_then(|opened| serde_json::from_slice::<Self>(&opened.payload).ok()) else {
             return Ok(None);
         };
-        let source =
-            SourceId::parse(&login_state.manager).ok().map(|id| SourceConfig::load(read, realm, &id)).transpose()?.flatten();
+        let source = SourceId::parse(&login_state.manager)
+            .ok()
+            .map(|id| SourceConfig::load(read, realm, &id))
+            .transpose()?
+            .flatten();
         Ok(source
             .filter(|source| source.kind.is_provider() && source.is_on(identity_source::ENABLED))
             .map(|source| (login_state, source)))
@@ -167,7 +187,14 @@ impl UpstreamLoginState {
 
     /// Builds the authorization URL to which the browser is redirected. `destination` is the same as for [`new`](Self::new).
     #[must_use]
-    pub fn authorization_url(&self, realm: &Realm, source: &SourceConfig, metadata: &ProviderMetadata, destination: &str, now: u64) -> String {
+    pub fn authorization_url(
+        &self,
+        realm: &Realm,
+        source: &SourceConfig,
+        metadata: &ProviderMetadata,
+        destination: &str,
+        now: u64,
+    ) -> String {
         let mut state = self.derive("state");
         if self.going != destination {
             state = format!("{state}.{destination}");
@@ -200,7 +227,11 @@ impl UpstreamLoginState {
     ///
     /// # Errors
     /// See [`CallbackError`].
-    pub fn validate_callback<'a>(&'a self, source: &SourceConfig, params: CallbackParams<'a>) -> Result<&'a str, CallbackError> {
+    pub fn validate_callback<'a>(
+        &'a self,
+        source: &SourceConfig,
+        params: CallbackParams<'a>,
+    ) -> Result<&'a str, CallbackError> {
         let (state, destination) = params.state.split_once('.').unwrap_or((params.state, &self.going));
         if !bool::from(state.as_bytes().ct_eq(self.derive("state").as_bytes())) {
             return Err(CallbackError::StateMismatch);

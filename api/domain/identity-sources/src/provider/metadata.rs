@@ -5,8 +5,8 @@ use serde_json::Value;
 use woad_identity::text::to_single_line;
 use woad_settings::identity_source;
 
-use crate::validate::is_https;
 use crate::source::SourceConfig;
+use crate::validate::is_https;
 
 /// The placeholder for the tenant ID in Microsoft's issuer.
 pub(crate) const TENANT_PLACEHOLDER: &str = "{tenantid}";
@@ -33,7 +33,9 @@ pub struct ProviderMetadata {
 pub fn is_accepted_issuer(source: &SourceConfig, issuer: &str) -> bool {
     let configured = source.text(identity_source::ISSUER);
     if configured.contains(TENANT_PLACEHOLDER) {
-        source.items(identity_source::TENANTS).any(|tenant| configured.replace(TENANT_PLACEHOLDER, &tenant.to_ascii_lowercase()) == issuer)
+        source
+            .items(identity_source::TENANTS)
+            .any(|tenant| configured.replace(TENANT_PLACEHOLDER, &tenant.to_ascii_lowercase()) == issuer)
     } else {
         source.kind.is_oauth() && configured == issuer
     }

@@ -6,16 +6,16 @@
 //! An unknown user gets an [`UnlinkedIdentity`] in a cookie, with which they can register, or link an existing account after
 //! signing in to it.
 
-mod unlinked_identity;
-mod login_state;
-mod login;
 mod id_token;
+mod login;
+mod login_state;
 mod metadata;
+mod unlinked_identity;
 
-pub use unlinked_identity::{UnlinkedIdentity, link_to_caller};
-pub use login_state::{CallbackParams, INDIGO_CALLBACK_PATH, UpstreamLoginState, CallbackError, redirect_uri};
-pub use login::{LoginDecision, complete_login, record_missing_groups, decide_login};
 pub use id_token::{UpstreamIdTokenError, UpstreamIdentity, verify_id_token};
-pub use metadata::{ProviderMetadata, is_accepted_issuer, discovery_url};
+pub use login::{LoginDecision, complete_login, decide_login, record_missing_groups};
+pub use login_state::{CallbackError, CallbackParams, INDIGO_CALLBACK_PATH, UpstreamLoginState, redirect_uri};
+pub use metadata::{ProviderMetadata, discovery_url, is_accepted_issuer};
+pub use unlinked_identity::{UnlinkedIdentity, link_to_caller};
 
 pub(crate) use metadata::TENANT_PLACEHOLDER;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use woad_identity::access::{self, Permission};
 use woad_identity::continuation::{self, ContinuationKind};
 use woad_identity::user::{self, LinkIdentityError, LinkedIdentity, Provenance};
-use woad_identity::{Caller, TxResult, RealmId, domain};
+use woad_identity::{Caller, RealmId, TxResult, domain};
 use woad_settings::identity_source;
 
 use super::id_token::UpstreamIdentity;
@@ -73,7 +73,12 @@ impl UnlinkedIdentity {
     /// # Errors
     /// When storage fails, or this node is sealed.
     pub fn to_cookie(&self, read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
-        continuation::sign(read, realm, ContinuationKind::UpstreamIdentity, &serde_json::to_vec(self).unwrap_or_default())
+        continuation::sign(
+            read,
+            realm,
+            ContinuationKind::UpstreamIdentity,
+            &serde_json::to_vec(self).unwrap_or_default(),
+        )
     }
 
     /// Decodes the cookie's value. Returns `None` if it is missing, invalid or expired.
@@ -81,7 +86,10 @@ impl UnlinkedIdentity {
     /// # Errors
     /// When storage fails, or this node is sealed.
     pub fn from_cookie(read: &impl Read, realm: &RealmId, cookie: Option<&str>) -> Result<Option<Self>, AbortError> {
-        let opened = cookie.map(|cookie| continuation::verify(read, realm, ContinuationKind::UpstreamIdentity, cookie, LIFETIME)).transpose()?.flatten();
+        let opened = cookie
+            .map(|cookie| continuation::verify(read, realm, ContinuationKind::UpstreamIdentity, cookie, LIFETIME))
+            .transpose()?
+            .flatten();
         Ok(opened.and_then(|opened| serde_json::from_slice(&opened.payload).ok()))
     }
 }
@@ -91,11 +99,23 @@ impl UnlinkedIdentity {
 ///
 /// # Errors
 /// Inner: see [`LinkIdentityError`]; nothing is written in that case.
-pub fn link_to_caller(tx: &mut Tx<'_>, realm: &RealmId, arrival: &UnlinkedIdentity, caller: &Caller) -> TxResult<(), LinkIdentityError> {
-    let id = caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
+pub fn link_to_caller(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    arrival: &UnlinkedIdentity,
+    caller: &Caller,
+) -> TxResult<(), LinkIdentityError> {
+    let id =
+        caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
     // Users have this permission only in a browser session.
     access::authorize(tx, realm, caller, Permission::LinkCertificate(id))?;
-    let linked =
-        user::link_identity(tx, realm, id, &arrival.to_linked_identity(), Provenance::SelfService, &domain::elevated_caller(caller))?;
+    let linked = user::link_identity(
+        tx,
+        realm,
+        id,
+        &arrival.to_linked_identity(),
+        Provenance::SelfService,
+        &domain::elevated_caller(caller),
+    )?;
     Ok(linked.map(|linked| linked.map(drop)))
 }

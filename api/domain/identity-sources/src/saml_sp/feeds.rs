@@ -6,8 +6,8 @@ use woad_identity::identity_source::{MetadataFeed, SyncState};
 use woad_saml::certificate;
 use woad_settings::identity_source;
 
-use crate::validate::{InvalidSettingError, is_https};
 use crate::source::SourceConfig;
+use crate::validate::{InvalidSettingError, is_https};
 
 /// A metadata feed, as configured in the settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,21 +41,32 @@ pub fn parse_settings(source: &SourceConfig) -> Result<Vec<FeedSetting>, Invalid
     let all_certificates = certificate::parse_pem(source.text(identity_source::METADATA_CERTIFICATES));
     let (mut lines, mut feeds) = (source.text(identity_source::METADATA_URLS).lines(), Vec::<FeedSetting>::new());
     for url in list_urls(source) {
-        let invalid_setting = |reason: &str| InvalidSettingError::new(identity_source::METADATA_URLS, format!("{reason}: {url}"));
+        let invalid_setting =
+            |reason: &str| InvalidSettingError::new(identity_source::METADATA_URLS, format!("{reason}: {url}"));
         if !is_https(&url) || feeds.iter().any(|known| known.url == url) {
             return Err(invalid_setting("expected one https URL per line, without duplicates"));
         }
         let certificate_at = |word: &str| all_certificates.get(word.parse::<usize>().ok()?.checked_sub(1)?).cloned();
-        let selected: Option<Vec<_>> = lines.next().unwrap_or_default().split_whitespace().skip(1).map(certificate_at).collect();
-        let selected = selected.ok_or_else(|| invalid_setting("a URL may be followed only by positions in metadata_certificates, starting at 1"))?;
-        feeds.push(FeedSetting { url, certificates: if selected.is_empty() { all_certificates.clone() } else { selected } });
+        let selected: Option<Vec<_>> =
+            lines.next().unwrap_or_default().split_whitespace().skip(1).map(certificate_at).collect();
+        let selected = selected.ok_or_else(|| {
+            invalid_setting("a URL may be followed only by positions in metadata_certificates, starting at 1")
+        })?;
+        feeds.push(FeedSetting {
+            url,
+            certificates: if selected.is_empty() { all_certificates.clone() } else { selected },
+        });
     }
     Ok(feeds)
 }
 
 /// Returns the feeds whose IdPs are currently valid, in order of precedence. A feed is valid if the settings list it
 /// and its last good document has not expired.
-pub(crate) fn list_valid<'a>(source: &'a SourceConfig, state: &'a SyncState, now_ms: u64) -> impl Iterator<Item = &'a MetadataFeed> {
+pub(crate) fn list_valid<'a>(
+    source: &'a SourceConfig,
+    state: &'a SyncState,
+    now_ms: u64,
+) -> impl Iterator<Item = &'a MetadataFeed> {
     let loaded = list_urls(source).filter_map(|url| state.feeds.iter().find(|feed| feed.url == url));
     loaded.filter(move |feed| feed.institutes != 0 && (feed.valid_until_ms == 0 || feed.valid_until_ms > now_ms))
 }

@@ -11,7 +11,7 @@ use serde_json::{Map, Value, json};
 use woad_identity::session::SamlIdpSession;
 use woad_identity::user::{LinkedIdentity, limits};
 use woad_identity::{Caller, UserId, domain, text};
-use woad_saml::{VerifiedAssertion, SamlIdp, NameId, attribute};
+use woad_saml::{NameId, SamlIdp, VerifiedAssertion, attribute};
 use woad_settings::identity_source;
 
 use super::feeds::hash;
@@ -26,7 +26,9 @@ const UNSPECIFIED_NAME_ID_FORMAT: &str = "urn:oasis:names:tc:SAML:1.1:nameid-for
 /// Returns the attribute name and value for an entry of `id_from`, in the form in which INDIGO IAM stores them.
 fn find_identifier<'a>(assertion: &'a VerifiedAssertion, word: &'a str) -> Option<(&'a str, &'a str)> {
     let name = assertion.name_id.as_ref().filter(|name| name.format != NameId::TRANSIENT);
-    let name = name.map(|name| (if name.format.is_empty() { UNSPECIFIED_NAME_ID_FORMAT } else { &name.format }, name.value.as_str()));
+    let name = name.map(|name| {
+        (if name.format.is_empty() { UNSPECIFIED_NAME_ID_FORMAT } else { &name.format }, name.value.as_str())
+    });
     match word.to_ascii_lowercase().as_str() {
         "nameid" => name,
         "persistentnameid" => name.filter(|(format, _)| *format == NameId::PERSISTENT),
@@ -62,18 +64,24 @@ fn build_claims(source: &SourceConfig, idp: &SamlIdp, assertion: &VerifiedAssert
 ///
 /// # Errors
 /// When the assertion contains none of the identifiers listed in `id_from`.
-pub fn map_assertion(source: &SourceConfig, idp: &SamlIdp, assertion: &VerifiedAssertion) -> Result<(UpstreamIdentity, SourceAttributes), MappingError> {
+pub fn map_assertion(
+    source: &SourceConfig,
+    idp: &SamlIdp,
+    assertion: &VerifiedAssertion,
+) -> Result<(UpstreamIdentity, SourceAttributes), MappingError> {
     let subject = |(name, value): (&str, &str)| format!("{name}:{value}");
     let received = source.items(identity_source::ID_FROM).filter_map(|word| find_identifier(assertion, word));
-    let received: Vec<_> = received.filter(|identifier| text::validate(&subject(*identifier), 1, limits::IDENTITY).is_ok()).collect();
+    let received: Vec<_> =
+        received.filter(|identifier| text::validate(&subject(*identifier), 1, limits::IDENTITY).is_ok()).collect();
     let linked = |identifier: &(&str, &str)| LinkedIdentity {
         kind: LinkedIdentity::SAML,
         issuer: assertion.issuer.clone(),
         subject: subject(*identifier),
         ..LinkedIdentity::default()
     };
-    let first =
-        received.first().ok_or_else(|| MappingError::MissingId(source.items(identity_source::ID_FROM).collect::<Vec<_>>().join(" or ")))?;
+    let first = received.first().ok_or_else(|| {
+        MappingError::MissingId(source.items(identity_source::ID_FROM).collect::<Vec<_>>().join(" or "))
+    })?;
     let id = if source.is_on(identity_source::FEDERATION) || first.1.chars().count() > limits::TEXT {
         BASE64_URL_SAFE_NO_PAD.encode(hash(&format!("{}\n{}", assertion.issuer, subject(*first))))
     } else {
@@ -89,7 +97,8 @@ pub fn map_assertion(source: &SourceConfig, idp: &SamlIdp, assertion: &VerifiedA
         session_index: assertion.session_index.clone(),
     });
     let claims = build_claims(source, idp, assertion);
-    let attributes = SourceAttributes { id: Some(id), claims: Claims::from_json(&claims), ..SourceAttributes::default() };
+    let attributes =
+        SourceAttributes { id: Some(id), claims: Claims::from_json(&claims), ..SourceAttributes::default() };
     let used_mfa = source.items(identity_source::SECOND_FACTOR).any(|class| class == assertion.context);
     Ok((
         UpstreamIdentity {
@@ -131,8 +140,11 @@ pub fn select(
         return Ok(Ok(identity.account.clone()));
     };
     let has_other = |received: &LinkedIdentity| {
-        let is_same_attribute = |existing: &LinkedIdentity| existing.attribute_and_value().0 == received.attribute_and_value().0;
-        user.row.linked.iter().any(|existing| (existing.kind, &existing.issuer) == (received.kind, &received.issuer) && is_same_attribute(existing))
+        let is_same_attribute =
+            |existing: &LinkedIdentity| existing.attribute_and_value().0 == received.attribute_and_value().0;
+        user.row.linked.iter().any(|existing| {
+            (existing.kind, &existing.issuer) == (received.kind, &received.issuer) && is_same_attribute(existing)
+        })
     };
     let is_ambiguous = users.len() > 1 || identity.identifiers.iter().take(position).any(has_other);
     Ok(if is_ambiguous { Err(users) } else { Ok(identifier.clone()) })
@@ -142,10 +154,21 @@ pub fn select(
 ///
 /// # Errors
 /// When storage fails.
-pub fn record_ambiguous(tx: &mut Tx<'_>, source: &SourceConfig, users: &BTreeSet<UserId>, caller: &Caller) -> Result<(), AbortError> {
+pub fn record_ambiguous(
+    tx: &mut Tx<'_>,
+    source: &SourceConfig,
+    users: &BTreeSet<UserId>,
+    caller: &Caller,
+) -> Result<(), AbortError> {
     let actor = source.as_caller(caller);
     users.iter().try_for_each(|user| {
         let changes = json!({ "user": user.to_string() });
-        domain::record_event(tx, &domain::access_from_verified_secret(&source.realm, &actor), "idm.ambiguous", source.id.as_str(), changes)
+        domain::record_event(
+            tx,
+            &domain::access_from_verified_secret(&source.realm, &actor),
+            "idm.ambiguous",
+            source.id.as_str(),
+            changes,
+        )
     })
 }

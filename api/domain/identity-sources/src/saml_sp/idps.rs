@@ -7,8 +7,8 @@ use woad_saml::{SamlIdp, metadata};
 use woad_settings::identity_source::{self, SourceKind};
 
 use super::feeds::{self, hash};
-use crate::sync_runs;
 use crate::source::SourceConfig;
+use crate::sync_runs;
 
 pub(super) fn category_uri(word: &str) -> &str {
     match word {
@@ -43,7 +43,9 @@ pub fn is_listed(source: &SourceConfig, entity_id: &str) -> bool {
 fn is_eligible(source: &SourceConfig, idp: &SamlIdp, now: u64) -> bool {
     is_listed(source, &idp.entity_id)
         && idp.valid_until.is_none_or(|expiry| expiry > now)
-        && source.items(identity_source::CATEGORIES).all(|word| idp.categories.iter().any(|uri| uri == category_uri(word)))
+        && source
+            .items(identity_source::CATEGORIES)
+            .all(|word| idp.categories.iter().any(|uri| uri == category_uri(word)))
 }
 
 /// Returns the IdP in the `metadata` setting. Its validity dates were checked when it was saved and are ignored
@@ -59,7 +61,10 @@ pub fn parse_pinned(source: &SourceConfig) -> Option<SamlIdp> {
 /// # Errors
 /// When storage fails.
 pub fn find(read: &impl Read, source: &SourceConfig, entity_id: &str) -> Result<Option<SamlIdp>, AbortError> {
-    let (state, mut found) = (sync_runs::load_state(read, source)?, parse_pinned(source).filter(|candidate| candidate.entity_id == entity_id));
+    let (state, mut found) = (
+        sync_runs::load_state(read, source)?,
+        parse_pinned(source).filter(|candidate| candidate.entity_id == entity_id),
+    );
     for feed in feeds::list_valid(source, &state, read.now().0) {
         if found.is_none() {
             let key = (source.realm.clone(), source.id.clone(), hash(&feed.url), hash(entity_id));
@@ -80,7 +85,9 @@ pub fn find_in_all_sources(
     entity_id: &str,
 ) -> Result<Vec<(SourceConfig, SamlIdp)>, AbortError> {
     let mut matches = Vec::new();
-    for source in SourceConfig::list_providers(read, realm)?.into_iter().filter(|candidate| candidate.kind == SourceKind::Saml) {
+    for source in
+        SourceConfig::list_providers(read, realm)?.into_iter().filter(|candidate| candidate.kind == SourceKind::Saml)
+    {
         matches.extend(find(read, &source, entity_id)?.map(|idp| (source, idp)));
     }
     Ok(matches)

@@ -13,8 +13,8 @@ use woad_settings::identity_source::{self, SourceKind};
 
 use super::feeds::{self, hash};
 use super::idps::to_record;
-use crate::sync_runs::{self, SyncPlan};
 use crate::source::SourceConfig;
+use crate::sync_runs::{self, SyncPlan};
 
 /// The number of records that one transaction removes.
 const REMOVAL_BATCH_SIZE: usize = 256;
@@ -29,7 +29,11 @@ pub type IdpKey = <SamlIdps as Table>::Key;
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_due(read: &impl Read, source: &SourceConfig, elapsed: Option<Duration>) -> Result<Option<SyncPlan>, AbortError> {
+pub fn find_due(
+    read: &impl Read,
+    source: &SourceConfig,
+    elapsed: Option<Duration>,
+) -> Result<Option<SyncPlan>, AbortError> {
     if !source.is_synchronised() || source.kind != SourceKind::Saml {
         return Ok(None);
     }
@@ -37,10 +41,11 @@ pub fn find_due(read: &impl Read, source: &SourceConfig, elapsed: Option<Duratio
     if let Some(requested) = SyncPlan::requested(source, &state) {
         return Ok(Some(requested));
     }
-    let (interval, has_failed) = (source.duration(identity_source::SYNC_EVERY), state.feeds.iter().any(|feed| !feed.fault.is_empty()));
+    let (interval, has_failed) =
+        (source.duration(identity_source::SYNC_EVERY), state.feeds.iter().any(|feed| !feed.fault.is_empty()));
     let delay = if has_failed { interval.min(MAX_RETRY_DELAY) } else { interval };
-    let is_due =
-        state.settings_revision != source.revision.0 || (!interval.is_zero() && elapsed.is_none_or(|elapsed| elapsed >= delay));
+    let is_due = state.settings_revision != source.revision.0
+        || (!interval.is_zero() && elapsed.is_none_or(|elapsed| elapsed >= delay));
     Ok((is_due && source.is_on(identity_source::ENABLED)).then(|| SyncPlan::scheduled(&state)))
 }
 
@@ -65,7 +70,12 @@ pub fn build_key(source: &SourceConfig, url: &str, entity_id: &str) -> IdpKey {
 ///
 /// # Errors
 /// When storage fails.
-pub fn upsert_idps(tx: &mut Tx<'_>, source: &SourceConfig, url: &str, batch: &[SamlIdp]) -> Result<(u64, u64), AbortError> {
+pub fn upsert_idps(
+    tx: &mut Tx<'_>,
+    source: &SourceConfig,
+    url: &str,
+    batch: &[SamlIdp],
+) -> Result<(u64, u64), AbortError> {
     let (mut created, mut changed) = (0, 0);
     for idp in batch {
         let (key, row) = (build_key(source, url, &idp.entity_id), to_record(idp.clone()));
@@ -119,10 +129,11 @@ pub fn finish(
 ) -> Result<(), AbortError> {
     let old = sync_runs::load_state(tx, source)?;
     let mut new = SyncState { answered: plan.request_number().max(old.answered), ..old.clone() };
-    let merged = |feed: &MetadataFeed| match old.feeds.iter().find(|before| before.url == feed.url && !feed.fault.is_empty()) {
-        Some(before) => MetadataFeed { fault: feed.fault.clone(), ..before.clone() },
-        None => feed.clone(),
-    };
+    let merged =
+        |feed: &MetadataFeed| match old.feeds.iter().find(|before| before.url == feed.url && !feed.fault.is_empty()) {
+            Some(before) => MetadataFeed { fault: feed.fault.clone(), ..before.clone() },
+            None => feed.clone(),
+        };
     if !report.dry_run {
         (new.feeds, new.settings_revision) = (outcomes.iter().map(merged).collect(), source.revision.0);
         new.certificate_ends_ms = if report.fault.is_empty() { certificate_ends_ms } else { old.certificate_ends_ms };
@@ -137,9 +148,16 @@ pub fn finish(
         let changes =
             json!({ "created": created, "changed": changed, "institutes_removed": removed, "failed": failed(&new) });
         let actor = source.as_caller(caller);
-        domain::record_event(tx, &domain::access_from_verified_secret(&source.realm, &actor), "idm.sync", source.id.as_str(), changes)?;
+        domain::record_event(
+            tx,
+            &domain::access_from_verified_secret(&source.realm, &actor),
+            "idm.sync",
+            source.id.as_str(),
+            changes,
+        )?;
     }
-    new.last = Some(SyncReport { ended_ms: tx.now().0, fault: text::to_single_line(&report.fault, 1000), ..report.clone() });
+    new.last =
+        Some(SyncReport { ended_ms: tx.now().0, fault: text::to_single_line(&report.fault, 1000), ..report.clone() });
     put_state(tx, source, new)
 }
 

@@ -5,18 +5,21 @@
 //! [stored](response::store), and the browser that requested it [retrieves it](response::redeem) after a redirect. From then
 //! on it is handled like any other [upstream identity](identifiers::map_assertion).
 
-pub mod response;
-mod validate;
 pub mod feeds;
 pub mod identifiers;
 pub mod idps;
-pub mod metadata_sync;
 pub mod logout;
+pub mod metadata_sync;
+pub mod response;
 mod search;
 mod service_provider;
+mod validate;
 
-pub use search::{IdpSummary, IdpSearchIndex};
-pub use service_provider::{ACS_PATH, LOGOUT_PATH, entity_id, render_metadata, metadata_url, find_oldest_source, build_service_provider, build_sign_in_url};
-pub use woad_saml::{VerifiedAssertion, SamlError, SamlIdp, SamlKeyPairs, ReceivedMessage, LocalSp};
+pub use search::{IdpSearchIndex, IdpSummary};
+pub use service_provider::{
+    ACS_PATH, LOGOUT_PATH, build_service_provider, build_sign_in_url, entity_id, find_oldest_source, metadata_url,
+    render_metadata,
+};
+pub use woad_saml::{LocalSp, ReceivedMessage, SamlError, SamlIdp, SamlKeyPairs, VerifiedAssertion};
 
-pub(crate) use validate::{validate_settings, validate_metadata};
+pub(crate) use validate::{validate_metadata, validate_settings};

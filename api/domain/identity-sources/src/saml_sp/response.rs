@@ -9,7 +9,7 @@ use woad_identity::{RealmId, domain};
 use woad_saml::VerifiedAssertion;
 use woad_settings::identity_source;
 
-use crate::provider::{UpstreamLoginState, CallbackError};
+use crate::provider::{CallbackError, UpstreamLoginState};
 use crate::source::SourceConfig;
 
 /// How long a response is kept for the redirect, in ms.
@@ -26,7 +26,12 @@ pub struct VerifiedResponse {
 
 /// Records that the IdP's message with this ID was used, until `expires_at` in seconds. Returns `false` if it was used
 /// before.
-pub(super) fn mark_used(tx: &mut Tx<'_>, realm: &RealmId, (issuer, id): (&str, &str), expires_at: u64) -> Result<bool, AbortError> {
+pub(super) fn mark_used(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    (issuer, id): (&str, &str),
+    expires_at: u64,
+) -> Result<bool, AbortError> {
     domain::use_once(tx, realm, &format!("saml {issuer}"), id, Timestamp(expires_at * 1000))
 }
 
@@ -35,13 +40,19 @@ pub(super) fn mark_used(tx: &mut Tx<'_>, realm: &RealmId, (issuer, id): (&str, &
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn store(tx: &mut Tx<'_>, realm: &RealmId, response: &VerifiedResponse, token: TokenHash) -> Result<TxDecision<bool>, AbortError> {
+pub fn store(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    response: &VerifiedResponse,
+    token: TokenHash,
+) -> Result<TxDecision<bool>, AbortError> {
     let VerifiedAssertion { issuer, id, ends: expires_at, .. } = &response.assertion;
     if expires_at * 1000 <= tx.now().0 || !mark_used(tx, realm, (issuer, id), *expires_at)? {
         return Ok(TxDecision::NoWrite(false));
     }
     let key = (realm.clone(), token);
-    let SealedValue(sealed) = tx.seal::<PostedSamlResponses>(&key, &serde_json::to_vec(response).unwrap_or_default())?;
+    let SealedValue(sealed) =
+        tx.seal::<PostedSamlResponses>(&key, &serde_json::to_vec(response).unwrap_or_default())?;
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<PostedSamlResponses>(key, PostedSamlResponse { sealed, ends_ms: tx.now().0 + LIFETIME_MS })?;
     Ok(TxDecision::Commit(true))
@@ -51,7 +62,11 @@ pub fn store(tx: &mut Tx<'_>, realm: &RealmId, response: &VerifiedResponse, toke
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn redeem(tx: &mut Tx<'_>, realm: &RealmId, token: TokenHash) -> Result<TxDecision<Option<VerifiedResponse>>, AbortError> {
+pub fn redeem(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    token: TokenHash,
+) -> Result<TxDecision<Option<VerifiedResponse>>, AbortError> {
     let key = (realm.clone(), token);
     let Some(stored) = tx.get::<PostedSamlResponses>(&key)? else { return Ok(TxDecision::NoWrite(None)) };
     let plain = tx.open::<PostedSamlResponses>(&key, &SealedValue(stored.row.sealed))?;

@@ -142,7 +142,9 @@ mod tests {
         ] {
             search.insert(&SamlIdp {
                 entity_id: format!("urn:{scope}"),
-                names: [("en", english), ("de-ch", idp_words)].map(|(tag, name)| (tag.to_owned(), name.to_owned())).into(),
+                names: [("en", english), ("de-ch", idp_words)]
+                    .map(|(tag, name)| (tag.to_owned(), name.to_owned()))
+                    .into(),
                 scopes: vec![scope.to_owned()],
                 categories: vec![category.to_owned()],
                 ..SamlIdp::default()

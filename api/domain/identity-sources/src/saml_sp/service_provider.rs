@@ -3,8 +3,8 @@
 
 use raft_store_core::{AbortError, Read};
 use woad_identity::realm::Realm;
-use woad_identity::{SourceId, RealmId, discovery};
-use woad_saml::{AuthnRequest, SamlIdp, SamlKeyPairs, NameId, LocalSp, attribute};
+use woad_identity::{RealmId, SourceId, discovery};
+use woad_saml::{AuthnRequest, LocalSp, NameId, SamlIdp, SamlKeyPairs, attribute};
 use woad_settings::identity_source::{self, SourceKind};
 
 use crate::mapping::UserMapping;
@@ -42,7 +42,9 @@ pub fn build_service_provider<'a>(realm: &Realm, source: &SourceConfig, keys: &'
 /// # Errors
 /// When storage fails.
 pub fn find_oldest_source(read: &impl Read, realm: &RealmId) -> Result<Option<SourceId>, AbortError> {
-    let sources = woad_identity::identity_source::list(read, realm)?.into_iter().filter(|stored| stored.row.kind == SourceKind::Saml.name());
+    let sources = woad_identity::identity_source::list(read, realm)?
+        .into_iter()
+        .filter(|stored| stored.row.kind == SourceKind::Saml.name());
     Ok(sources.min_by_key(|stored| stored.row.created_ms).map(|stored| stored.key.1))
 }
 

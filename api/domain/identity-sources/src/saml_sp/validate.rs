@@ -6,8 +6,8 @@ use woad_settings::identity_source;
 
 use super::feeds;
 use super::idps::category_uri;
-use crate::validate::InvalidSettingError;
 use crate::source::SourceConfig;
+use crate::validate::InvalidSettingError;
 
 /// The maximum size of metadata in a setting, in bytes. Every sign-in page reads all settings.
 const MAX_DOCUMENT_BYTES: usize = 128 * 1024;
@@ -17,29 +17,41 @@ const MAX_FEEDS: usize = 100;
 /// Validates the `metadata` setting on its own.
 pub(crate) fn validate_metadata(document: &str, now: u64) -> Result<(), InvalidSettingError> {
     if document.len() > MAX_DOCUMENT_BYTES {
-        return Err(InvalidSettingError::new(identity_source::METADATA, "must be at most 128 KiB: use metadata_urls for larger documents"));
+        return Err(InvalidSettingError::new(
+            identity_source::METADATA,
+            "must be at most 128 KiB: use metadata_urls for larger documents",
+        ));
     }
-    metadata::parse_single_idp(document.as_bytes(), now).map(drop).map_err(|reason| InvalidSettingError::new(identity_source::METADATA, reason))
+    metadata::parse_single_idp(document.as_bytes(), now)
+        .map(drop)
+        .map_err(|reason| InvalidSettingError::new(identity_source::METADATA, reason))
 }
 
 fn validate_feeds(source: &SourceConfig) -> Result<(), InvalidSettingError> {
     let (feeds, is_federation) = (feeds::parse_settings(source)?, source.is_on(identity_source::FEDERATION));
     let has_document = !source.text(identity_source::METADATA).is_empty();
     let (setting, reason) = match feeds.len() + usize::from(has_document) {
-        _ if !source.text(identity_source::MDQ_URL).is_empty() && source.text(identity_source::INSTITUTES).is_empty() => {
+        _ if !source.text(identity_source::MDQ_URL).is_empty()
+            && source.text(identity_source::INSTITUTES).is_empty() =>
+        {
             (identity_source::INSTITUTES, "is required with mdq_url, which is queried for these entities")
         }
         0 => (identity_source::METADATA_URLS, "is required unless metadata or mdq_url is set"),
-        2.. if !is_federation => {
-            (identity_source::METADATA_URLS, "a single identity provider has one metadata feed; use the edugain preset for several")
-        }
-        count if count > MAX_FEEDS => (identity_source::METADATA_URLS, "must list at most 100 feeds, counting one for each identity provider queried at mdq_url"),
+        2.. if !is_federation => (
+            identity_source::METADATA_URLS,
+            "a single identity provider has one metadata feed; use the edugain preset for several",
+        ),
+        count if count > MAX_FEEDS => (
+            identity_source::METADATA_URLS,
+            "must list at most 100 feeds, counting one for each identity provider queried at mdq_url",
+        ),
         _ if is_federation && has_document => {
             (identity_source::METADATA, "is not allowed for a federation: specify the metadata URL in metadata_urls")
         }
-        _ if is_federation && source.text(identity_source::METADATA_CERTIFICATES).is_empty() => {
-            (identity_source::METADATA_CERTIFICATES, "is required: a federation's metadata is trusted only with a valid signature")
-        }
+        _ if is_federation && source.text(identity_source::METADATA_CERTIFICATES).is_empty() => (
+            identity_source::METADATA_CERTIFICATES,
+            "is required: a federation's metadata is trusted only with a valid signature",
+        ),
         _ => return Ok(()),
     };
     Err(InvalidSettingError::new(setting, reason))
@@ -48,7 +60,8 @@ fn validate_feeds(source: &SourceConfig) -> Result<(), InvalidSettingError> {
 /// Validates that the SAML settings are consistent with each other.
 pub(crate) fn validate_settings(source: &SourceConfig) -> Result<(), InvalidSettingError> {
     validate_feeds(source)?;
-    SamlKeyPairs::parse(source.secret(identity_source::SAML_KEY)).map_err(|reason| InvalidSettingError::new(identity_source::SAML_KEY, reason.to_string()))?;
+    SamlKeyPairs::parse(source.secret(identity_source::SAML_KEY))
+        .map_err(|reason| InvalidSettingError::new(identity_source::SAML_KEY, reason.to_string()))?;
     if source.items(identity_source::CATEGORIES).any(|word| Url::parse(category_uri(word)).is_err()) {
         return Err(InvalidSettingError::new(
             identity_source::CATEGORIES,
@@ -59,7 +72,9 @@ pub(crate) fn validate_settings(source: &SourceConfig) -> Result<(), InvalidSett
         return Err(InvalidSettingError::new(identity_source::ENTITY_ID, "must be a URI of at most 1024 characters"));
     }
     // Any IdP in a federation could claim any user name, and IDs are unique only within one IdP.
-    let unsupported = [identity_source::MOVE_FROM, identity_source::SCIM].into_iter().find(|setting| source.text(setting) != setting.default);
+    let unsupported = [identity_source::MOVE_FROM, identity_source::SCIM]
+        .into_iter()
+        .find(|setting| source.text(setting) != setting.default);
     match unsupported.filter(|_| source.is_on(identity_source::FEDERATION)) {
         Some(setting) => Err(InvalidSettingError::new(setting, "is not allowed for a federation")),
         None => Ok(()),

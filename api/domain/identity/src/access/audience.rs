@@ -31,10 +31,15 @@ pub(crate) fn requires_second_factor(
 }
 
 /// Whether a user's application roles need a second factor: one of them needs approval, and an MFA rule covers the user.
-pub(crate) fn roles_require_second_factor(read: &impl Read, realm: &StoredRecord<Realms>, id: UserId) -> Result<bool, AbortError> {
+pub(crate) fn roles_require_second_factor(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    id: UserId,
+) -> Result<bool, AbortError> {
     if realm.row.second_factor_for == 0 && realm.row.second_factor_groups.is_empty() {
         return Ok(false);
     }
     let Some(user) = user::get(read, &realm.key, id)? else { return Ok(false) };
-    Ok(app_role::effective::has_role_needing_approval(read, &realm.key, id)? && factor::is_required(read, &realm.row, &user)?)
+    Ok(app_role::effective::has_role_needing_approval(read, &realm.key, id)?
+        && factor::is_required(read, &realm.row, &user)?)
 }

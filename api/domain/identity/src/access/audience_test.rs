@@ -1,15 +1,15 @@
 //! Tests of tokens that one client requests for another.
 
-use raft_store_core::{PermissionDenial, ClusterLevel, StoreError, TxDecision};
+use raft_store_core::{ClusterLevel, PermissionDenial, StoreError, TxDecision};
 use serde_json::{Value, json};
 
 use super::Caller;
-use crate::app_role::{RoleAssignment, RoleAssignments, RoleCatalogue, RoleDefinition, RoleCatalogues, RoleName};
+use crate::app_role::{RoleAssignment, RoleAssignments, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleName};
 use crate::authorize::AuthorizeDecision;
 use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, decode_claims};
 use crate::client::{self, ClientPatch, ClientSecret, Clients, RevocationScope};
 use crate::consent::ConsentDuration;
-use crate::role::{self, RoleHolder, Role};
+use crate::role::{self, Role, RoleHolder};
 use crate::testing::{id, root, vo};
 
 /// Creates the client `wiki`, in which Anna is `admin`.
@@ -18,8 +18,11 @@ fn create_wiki(flow: &FlowFixture) {
     let written = flow.fixture.store.run(|tx| {
         let roles = [("admin".to_owned(), RoleDefinition::default())].into();
         tx.put::<RoleCatalogues>((vo(), "wiki".to_owned()), RoleCatalogue { roles })?.unwrap();
-        tx.put::<RoleAssignments>((vo(), RoleHolder::User(ANNA), RoleName::from_stored("wiki", "admin")), RoleAssignment::default())?
-            .unwrap();
+        tx.put::<RoleAssignments>(
+            (vo(), RoleHolder::User(ANNA), RoleName::from_stored("wiki", "admin")),
+            RoleAssignment::default(),
+        )?
+        .unwrap();
         Ok(TxDecision::Commit(()))
     });
     written.unwrap();
@@ -64,11 +67,15 @@ fn a_client_administrator_neither_grants_role_audiences_nor_controls_a_client_th
     flow.fixture
         .transact(|tx| role::grant(tx, &vo(), Role::ClientAdministrator, RoleHolder::User(ANNA), None, &root()))
         .unwrap();
-    let anna = Caller::session(&flow.fixture.store.with_view(|view| Ok(flow.load_session(view))).unwrap().unwrap(), None, "r");
-    let (secret, outranked) = (ClientSecret::from_random(&[9; 64]), Err(StoreError::Denied(PermissionDenial::Outranked)));
+    let anna =
+        Caller::session(&flow.fixture.store.with_view(|view| Ok(flow.load_session(view))).unwrap().unwrap(), None, "r");
+    let (secret, outranked) =
+        (ClientSecret::from_random(&[9; 64]), Err(StoreError::Denied(PermissionDenial::Outranked)));
     let rotate_secret = || {
-        let rotated =
-            flow.fixture.store.run(|tx| client::rotate_secret(tx, &vo(), &id("web"), &secret, RevocationScope::SecretOnly, &anna));
+        let rotated = flow
+            .fixture
+            .store
+            .run(|tx| client::rotate_secret(tx, &vo(), &id("web"), &secret, RevocationScope::SecretOnly, &anna));
         rotated.map(|result| result.is_ok())
     };
     assert_eq!(rotate_secret(), Ok(true));
@@ -90,7 +97,10 @@ fn only_0_3_clients_created_by_administrators_keep_all_roles() {
         assert_eq!(roles_for_wiki(&flow), roles);
     }
     flow.fixture.store.set_level(ClusterLevel::RELEASE_0_3);
-    assert_eq!([set_role_audiences(&flow, &["*"], &root()), set_role_audiences(&flow, &[], &root())], [Ok(true), Ok(false)]);
+    assert_eq!(
+        [set_role_audiences(&flow, &["*"], &root()), set_role_audiences(&flow, &[], &root())],
+        [Ok(true), Ok(false)]
+    );
     flow.fixture.store.set_level(ClusterLevel::RELEASE_0_4);
     assert_eq!(set_role_audiences(&flow, &[], &root()), Ok(true));
     assert_eq!(roles_for_wiki(&flow), Value::Null);
@@ -128,8 +138,9 @@ fn under_an_mfa_rule_an_earlier_grant_gets_no_role_that_needs_approval() {
         set_role_audiences(&flow, &["wiki"], &root()).unwrap();
         crate::factor::testing::require_mfa(&flow.fixture, "administrators", "").unwrap();
         let code = flow.issue_code(&format!("{WEB_QUERY}&audience=wiki"));
-        let roles =
-            RoleCatalogue { roles: [("admin".to_owned(), RoleDefinition { needs_approval, ..RoleDefinition::default() })].into() };
+        let roles = RoleCatalogue {
+            roles: [("admin".to_owned(), RoleDefinition { needs_approval, ..RoleDefinition::default() })].into(),
+        };
         flow.fixture.commit(|tx| tx.put::<RoleCatalogues>((vo(), "wiki".to_owned()), roles.clone()).unwrap().unwrap());
         assert_eq!(flow.redeem(&code).is_err(), needs_approval);
     }
@@ -137,7 +148,7 @@ fn under_an_mfa_rule_an_earlier_grant_gets_no_role_that_needs_approval() {
 
 #[test]
 fn a_client_administrator_cannot_remove_an_exchange_denial_by_deleting_its_client() {
-    use crate::exchange::policy::{self, ExchangePolicyFields, ClientSelector};
+    use crate::exchange::policy::{self, ClientSelector, ExchangePolicyFields};
     use crate::policy::PolicyRule;
     for rule in [PolicyRule::Permit, PolicyRule::Deny] {
         let flow = setup();
@@ -152,7 +163,11 @@ fn a_client_administrator_cannot_remove_an_exchange_denial_by_deleting_its_clien
         flow.fixture
             .transact(|tx| role::grant(tx, &vo(), Role::ClientAdministrator, RoleHolder::User(ANNA), None, &root()))
             .unwrap();
-        let anna = Caller::session(&flow.fixture.store.with_view(|view| Ok(flow.load_session(view))).unwrap().unwrap(), None, "r");
+        let anna = Caller::session(
+            &flow.fixture.store.with_view(|view| Ok(flow.load_session(view))).unwrap().unwrap(),
+            None,
+            "r",
+        );
         assert_eq!(
             flow.fixture.store.run(|tx| client::delete(tx, &vo(), &id("wiki"), &anna)).is_ok(),
             rule == PolicyRule::Permit

@@ -3,8 +3,8 @@
 use raft_store_core::{AbortError, Read};
 
 use super::caller::Caller;
-use super::permission::Permission;
 use super::context::AccessContext;
+use super::permission::Permission;
 use crate::ids::RealmId;
 
 /// Returns, for each permission, whether the caller has it. None of them may be a permission over a user, since that
@@ -12,9 +12,19 @@ use crate::ids::RealmId;
 ///
 /// # Errors
 /// When the caller's credential is no longer valid, or storage fails.
-pub fn check_permissions(read: &impl Read, realm: &RealmId, caller: &Caller, permissions: &[Permission]) -> Result<Vec<bool>, AbortError> {
+pub fn check_permissions(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: &Caller,
+    permissions: &[Permission],
+) -> Result<Vec<bool>, AbortError> {
     let context = AccessContext::resolve(read, realm, caller)?;
     let is_limited = context.lacks_required_factor(read)?;
-    let is_usable = |permission: Permission| permission.target_user().is_none() && (!is_limited || permission.is_self_service(caller.user_id()));
-    permissions.iter().map(|permission| Ok(is_usable(*permission) && context.has_permission(read, realm, *permission)?)).collect()
+    let is_usable = |permission: Permission| {
+        permission.target_user().is_none() && (!is_limited || permission.is_self_service(caller.user_id()))
+    };
+    permissions
+        .iter()
+        .map(|permission| Ok(is_usable(*permission) && context.has_permission(read, realm, *permission)?))
+        .collect()
 }

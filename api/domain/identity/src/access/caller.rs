@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use raft_store_core::{AbortError, PermissionDenial};
 
-use crate::ids::{ClientId, SourceId, RealmId, UserId};
+use crate::ids::{ClientId, RealmId, SourceId, UserId};
 use crate::opaque::TokenHash;
 use crate::session::LiveSession;
 use crate::token::VerifiedToken;
@@ -57,20 +57,35 @@ pub struct Caller {
 }
 
 impl Caller {
-    fn new(principal: Principal, credential: CallerCredential, ip: Option<IpAddr>, request_id: impl Into<String>) -> Self {
+    fn new(
+        principal: Principal,
+        credential: CallerCredential,
+        ip: Option<IpAddr>,
+        request_id: impl Into<String>,
+    ) -> Self {
         Self { principal, credential, ip, request_id: request_id.into() }
     }
 
     /// Creates a caller for the cluster itself.
     #[must_use]
     pub const fn system() -> Self {
-        Self { principal: Principal::System, credential: CallerCredential::Operator, ip: None, request_id: String::new() }
+        Self {
+            principal: Principal::System,
+            credential: CallerCredential::Operator,
+            ip: None,
+            request_id: String::new(),
+        }
     }
 
     /// Creates a caller for a cluster job, which has all permissions. The audit log records the job's name.
     #[must_use]
     pub const fn job(name: &'static str) -> Self {
-        Self { principal: Principal::Job(name), credential: CallerCredential::Operator, ip: None, request_id: String::new() }
+        Self {
+            principal: Principal::Job(name),
+            credential: CallerCredential::Operator,
+            ip: None,
+            request_id: String::new(),
+        }
     }
 
     /// Creates a caller for an operator, who has all permissions. `name` is the name under which the operations
@@ -91,7 +106,12 @@ impl Caller {
     #[must_use]
     pub fn session(session: &LiveSession, ip: Option<IpAddr>, request_id: impl Into<String>) -> Self {
         let (realm, user) = &session.user().key;
-        Self::new(Principal::User(user.to_string()), CallerCredential::Session(realm.clone(), *session.hash()), ip, request_id)
+        Self::new(
+            Principal::User(user.to_string()),
+            CallerCredential::Session(realm.clone(), *session.hash()),
+            ip,
+            request_id,
+        )
     }
 
     /// Creates a caller for the user of an access token or, if the token has no user, for its client.
@@ -117,7 +137,12 @@ impl Caller {
         ip: Option<IpAddr>,
         request_id: impl Into<String>,
     ) -> Self {
-        Self::new(Principal::IdentitySource(source.clone()), CallerCredential::ScimKey(realm.clone(), key), ip, request_id)
+        Self::new(
+            Principal::IdentitySource(source.clone()),
+            CallerCredential::ScimKey(realm.clone(), key),
+            ip,
+            request_id,
+        )
     }
 
     /// Creates a caller for the issuer of an invitation that is being redeemed. Only for permission checks: the user is
@@ -158,7 +183,11 @@ impl Caller {
 
     /// Requires an operator. For operations that belong to no realm.
     pub(crate) fn require_operator(&self) -> Result<(), AbortError> {
-        if self.credential == CallerCredential::Operator { Ok(()) } else { Err(AbortError::denied(PermissionDenial::MissingPermission("operator"))) }
+        if self.credential == CallerCredential::Operator {
+            Ok(())
+        } else {
+            Err(AbortError::denied(PermissionDenial::MissingPermission("operator")))
+        }
     }
 
     /// The name or id of the caller; empty for an anonymous caller and the cluster itself.
@@ -182,7 +211,10 @@ impl Caller {
     #[must_use]
     pub fn user_id(&self) -> Option<UserId> {
         match (&self.principal, &self.credential) {
-            (Principal::User(id), CallerCredential::Session(..) | CallerCredential::Token(..) | CallerCredential::Inviter(_)) => UserId::parse(id).ok(),
+            (
+                Principal::User(id),
+                CallerCredential::Session(..) | CallerCredential::Token(..) | CallerCredential::Inviter(_),
+            ) => UserId::parse(id).ok(),
             _ => None,
         }
     }
@@ -191,7 +223,11 @@ impl Caller {
     pub(crate) const fn session_hash(&self) -> Option<&TokenHash> {
         match &self.credential {
             CallerCredential::Session(_, hash) => Some(hash),
-            CallerCredential::Operator | CallerCredential::Token(..) | CallerCredential::ScimKey(..) | CallerCredential::Inviter(_) | CallerCredential::None => None,
+            CallerCredential::Operator
+            | CallerCredential::Token(..)
+            | CallerCredential::ScimKey(..)
+            | CallerCredential::Inviter(_)
+            | CallerCredential::None => None,
         }
     }
 

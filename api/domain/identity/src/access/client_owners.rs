@@ -4,18 +4,23 @@ use raft_store_core::{AbortError, Read};
 use url::Url;
 
 use super::privileges::client_privileges;
-use super::{Caller, Permission, is_privileged_client, authorize, require_strength};
+use super::{Caller, Permission, authorize, is_privileged_client, require_strength};
 use crate::client::{AuthMethod, Client, GrantType, InvalidClientError, locks};
 use crate::ids::RealmId;
 
 /// Checks an owner's update. `has_only_open_scopes` is whether all scopes of `new` are open to registration.
-pub(crate) fn check_owner_update(old: &Client, new: &Client, has_only_open_scopes: bool) -> Result<(), InvalidClientError> {
+pub(crate) fn check_owner_update(
+    old: &Client,
+    new: &Client,
+    has_only_open_scopes: bool,
+) -> Result<(), InvalidClientError> {
     // An administrator granted the other scopes for tokens about users, whose own roles and policies limit them.
     if new.can_act_for_itself() && !old.can_act_for_itself() && !has_only_open_scopes {
         let reason = "only an administrator can add client_credentials to a client with scopes that are not open to registration";
         return Err(InvalidClientError { field: locks::GRANT_TYPES, reason });
     }
-    locks::first_violation(old, new).map_or(Ok(()), |field| Err(InvalidClientError { field, reason: InvalidClientError::LOCKED }))
+    locks::first_violation(old, new)
+        .map_or(Ok(()), |field| Err(InvalidClientError { field, reason: InvalidClientError::LOCKED }))
 }
 
 /// Returns the host of an https URI.
@@ -42,7 +47,8 @@ pub(crate) fn check_sector(old: Option<&Client>, new: &Client) -> Result<(), Inv
         return Err(InvalidClientError { field: "redirect_uris", reason: InvalidClientError::OUTSIDE_SECTOR });
     }
     let logout_uri = &new.backchannel_logout_uri;
-    let is_new = !logout_uri.is_empty() && previous.is_none_or(|previous| previous.backchannel_logout_uri != *logout_uri);
+    let is_new =
+        !logout_uri.is_empty() && previous.is_none_or(|previous| previous.backchannel_logout_uri != *logout_uri);
     if is_new && !sector_host(logout_uri).is_some_and(|host| hosts.contains(&host)) {
         return Err(InvalidClientError { field: "backchannel_logout_uri", reason: InvalidClientError::OUTSIDE_SECTOR });
     }

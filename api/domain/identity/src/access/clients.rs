@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, Read};
 
-use super::caller::Caller;
 use super::authorize;
+use super::caller::Caller;
 use super::permission::Permission;
 use crate::app_role::CatalogueCache;
 use crate::client::{Client, GrantType};
@@ -22,7 +22,8 @@ pub(crate) fn authorize_client_extension(
     old: Option<&Client>,
     new: &Client,
 ) -> Result<(), AbortError> {
-    let gains_passwords = new.allows_grant(GrantType::Password) && !old.is_some_and(|old| old.allows_grant(GrantType::Password));
+    let gains_passwords =
+        new.allows_grant(GrantType::Password) && !old.is_some_and(|old| old.allows_grant(GrantType::Password));
     if gains_passwords {
         authorize(read, realm, caller, Permission::Administer)?;
     }
@@ -43,7 +44,9 @@ pub(crate) fn authorize_dependant_deletion(
     }
     for policy in exchange::policy::list(read, realm)? {
         let fields = policy.row.to_fields()?;
-        if fields.rule == PolicyRule::Deny && [fields.origin, fields.destination].contains(&ClientSelector::ById(id.clone())) {
+        if fields.rule == PolicyRule::Deny
+            && [fields.origin, fields.destination].contains(&ClientSelector::ById(id.clone()))
+        {
             authorize(read, realm, caller, Permission::Administer)?;
         }
     }

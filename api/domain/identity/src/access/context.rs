@@ -1,12 +1,12 @@
 //! Resolves a caller's credential to their permissions at one state of the store.
 
-use raft_store_core::{AbortError, PermissionDenial, ClusterLevel, Read, StoredRecord};
+use raft_store_core::{AbortError, ClusterLevel, PermissionDenial, Read, StoredRecord};
 
-use super::caller::{Caller, CallerCredential};
 use super::account_part::AccountPart;
+use super::caller::{Caller, CallerCredential};
 use super::permission::{Permission, SELF_WRITE_SCOPE};
-use crate::ids::RealmId;
 use crate::access_blocker::{self, AccessMethod};
+use crate::ids::RealmId;
 use crate::role::{self, Role};
 use crate::scope::ScopeList;
 use crate::session::Amr;
@@ -74,30 +74,41 @@ impl AccessContext {
                 }
             }
             CallerCredential::ScimKey(credential_realm, hash) if credential_realm == realm => {
-                identity_source::find_valid_key(read, realm, caller.source_id().ok_or_else(no_longer_valid)?, hash)?.ok_or_else(no_longer_valid)?;
+                identity_source::find_valid_key(read, realm, caller.source_id().ok_or_else(no_longer_valid)?, hash)?
+                    .ok_or_else(no_longer_valid)?;
                 Self::IdentitySource
             }
             CallerCredential::Inviter(credential_realm) if credential_realm == realm => {
-                let user = user::get(read, realm, caller.user_id().ok_or_else(no_longer_valid)?)?.ok_or_else(no_longer_valid)?;
+                let user = user::get(read, realm, caller.user_id().ok_or_else(no_longer_valid)?)?
+                    .ok_or_else(no_longer_valid)?;
                 if access_blocker::find(read, &user, AccessMethod::Session)?.is_some() {
                     return Err(no_longer_valid());
                 }
                 Self::Session(Box::new(user), AuthStrength::Unchecked)
             }
-            CallerCredential::Session(..) | CallerCredential::Token(..) | CallerCredential::ScimKey(..) | CallerCredential::Inviter(_) | CallerCredential::None => {
-                Self::Unauthenticated
-            }
+            CallerCredential::Session(..)
+            | CallerCredential::Token(..)
+            | CallerCredential::ScimKey(..)
+            | CallerCredential::Inviter(_)
+            | CallerCredential::None => Self::Unauthenticated,
         })
     }
 
-    pub(super) fn has_permission(&self, read: &impl Read, realm: &RealmId, permission: Permission) -> Result<bool, AbortError> {
+    pub(super) fn has_permission(
+        &self,
+        read: &impl Read,
+        realm: &RealmId,
+        permission: Permission,
+    ) -> Result<bool, AbortError> {
         let by_scope = |held: &ScopeList| permission.scopes().iter().any(|scope| held.allows(scope));
         let user = match self {
             Self::Operator => return Ok(true),
             Self::ClientToken(held) => return Ok(by_scope(held)),
             Self::IdentitySource => return Ok(permission == Permission::ProvisionFromSource),
             Self::Unauthenticated => return Ok(false),
-            Self::UserToken { scopes, .. } if !by_scope(scopes) => return self.has_personal_permission(read, realm, permission),
+            Self::UserToken { scopes, .. } if !by_scope(scopes) => {
+                return self.has_personal_permission(read, realm, permission);
+            }
             Self::Session(user, _) | Self::UserToken { user, .. } => user,
         };
         // The auditor role cannot be granted before the upgrade is finalised. Until then readers see the audit log, as
@@ -112,37 +123,59 @@ impl AccessContext {
     }
 
     /// Whether the permission is one that the user has over their own data or over the groups they manage.
-    fn has_personal_permission(&self, read: &impl Read, realm: &RealmId, permission: Permission) -> Result<bool, AbortError> {
+    fn has_personal_permission(
+        &self,
+        read: &impl Read,
+        realm: &RealmId,
+        permission: Permission,
+    ) -> Result<bool, AbortError> {
         let (caller_id, can_write) = match self {
             Self::Session(user, _) => (user.key.1, true),
-            Self::UserToken { scopes, user, allows_self_service: true, .. } => (user.key.1, scopes.allows(SELF_WRITE_SCOPE)),
-            Self::Operator | Self::UserToken { .. } | Self::ClientToken(_) | Self::IdentitySource | Self::Unauthenticated => {
+            Self::UserToken { scopes, user, allows_self_service: true, .. } => {
+                (user.key.1, scopes.allows(SELF_WRITE_SCOPE))
+            }
+            Self::Operator
+            | Self::UserToken { .. }
+            | Self::ClientToken(_)
+            | Self::IdentitySource
+            | Self::Unauthenticated => {
                 return Ok(false);
             }
         };
         let manages_any = || group::is_manager_of_any(read, realm, caller_id);
         // Group managers need to search for users to add. Their tokens may not: those are held by clients, which have
         // no need for every user's name.
-        let can_browse_users = || -> Result<bool, AbortError> { Ok(matches!(self, Self::Session(..)) && manages_any()?) };
+        let can_browse_users =
+            || -> Result<bool, AbortError> { Ok(matches!(self, Self::Session(..)) && manages_any()?) };
         let is_visible = |part: AccountPart| match self {
             Self::UserToken { scopes, .. } => part.is_visible_with(scopes),
             _ => true,
         };
         Ok(match permission {
             Permission::ReadUser(user) => user == caller_id || can_browse_users()?,
-            Permission::ReadUserGroups(user) => (user == caller_id && is_visible(AccountPart::Profile)) || can_browse_users()?,
-            Permission::ReadAccount(user) => (user == caller_id && is_visible(AccountPart::Other)) || can_browse_users()?,
+            Permission::ReadUserGroups(user) => {
+                (user == caller_id && is_visible(AccountPart::Profile)) || can_browse_users()?
+            }
+            Permission::ReadAccount(user) => {
+                (user == caller_id && is_visible(AccountPart::Other)) || can_browse_users()?
+            }
             Permission::SearchUsers => can_browse_users()?,
             Permission::ReadOwned(user) => user == caller_id && is_visible(AccountPart::Other),
             Permission::ReadGroups | Permission::ReadScopes => true,
-            Permission::UpdateProfile(user) | Permission::ManageSessions(user) | Permission::ManageLinks(user) => can_write && user == caller_id,
+            Permission::UpdateProfile(user) | Permission::ManageSessions(user) | Permission::ManageLinks(user) => {
+                can_write && user == caller_id
+            }
             Permission::LinkCertificate(user) => matches!(self, Self::Session(..)) && user == caller_id,
             Permission::ChangeClientCredentials => matches!(self, Self::Session(..)),
             Permission::OwnClients => can_write,
-            Permission::ManageGroup(id) | Permission::ReadGroup(id) => can_write && group::is_manager(read, realm, caller_id, id)?,
+            Permission::ManageGroup(id) | Permission::ReadGroup(id) => {
+                can_write && group::is_manager(read, realm, caller_id, id)?
+            }
             Permission::CreateSubgroups => can_write && manages_any()?,
             Permission::DecideRegistration(Some(id)) => {
-                can_write && group::is_manager(read, realm, caller_id, id)? && group::is_registration_group(read, realm, id)?
+                can_write
+                    && group::is_manager(read, realm, caller_id, id)?
+                    && group::is_registration_group(read, realm, id)?
             }
             Permission::Operate
             | Permission::Administer
@@ -185,7 +218,9 @@ impl AccessContext {
         Ok(match self {
             Self::Operator => true,
             Self::Session(user, _) => covers_required(&load_roles(user)?),
-            Self::UserToken { scopes, user, .. } => covers_required(&Role::from_token_scopes(scopes)) && covers_required(&load_roles(user)?),
+            Self::UserToken { scopes, user, .. } => {
+                covers_required(&Role::from_token_scopes(scopes)) && covers_required(&load_roles(user)?)
+            }
             Self::ClientToken(scopes) => covers_required(&Role::from_token_scopes(scopes)),
             Self::IdentitySource | Self::Unauthenticated => required.is_empty(),
         })

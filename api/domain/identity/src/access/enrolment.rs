@@ -27,7 +27,8 @@ pub fn joining_grants_roles(read: &impl Read, realm: &RealmId, groups: &[GroupId
     for id in groups {
         joined.extend(group::load_ancestry(read, realm, *id)?.unwrap_or_default().into_iter().map(|group| group.key.1));
     }
-    Ok(role::is_any_granted_to(read, realm, &joined)? || !app_role::effective::assigned_to_groups(read, realm, &joined)?.is_empty())
+    Ok(role::is_any_granted_to(read, realm, &joined)?
+        || !app_role::effective::assigned_to_groups(read, realm, &joined)?.is_empty())
 }
 
 /// Checks that a caller may admit new users to each of these groups or, if there are none, to the realm.

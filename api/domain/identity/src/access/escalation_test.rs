@@ -1,19 +1,20 @@
 //! Tests of privilege escalation through combinations of individually harmless features.
 
 use super::roles_test::{
-    ADA, TestAction, MANAGED_SUBGROUP, BEN, CLEO, MAX, MANAGED_GROUP, PIA, STAFF, OTHER_GROUP, grant, join_action, move_group_action, setup, update_user_action,
+    ADA, BEN, CLEO, MANAGED_GROUP, MANAGED_SUBGROUP, MAX, OTHER_GROUP, PIA, STAFF, TestAction, grant, join_action,
+    move_group_action, setup, update_user_action,
 };
 use super::tests::session_caller;
 use super::*;
 use crate::client::{self, ClientPatch};
 use crate::group::{self, GroupPatch, MembershipPeriod};
 use crate::ids::{GroupId, UserId};
-use crate::role::{self, RoleHolder, Role};
+use crate::role::{self, Role, RoleHolder};
 use crate::step::TransactionStep;
 use crate::testing::{START, id, root, vo};
 use crate::token::testing::TokenFixture;
 use crate::user::{self, Authority, Provenance, UserPatch};
-use crate::user::{PostalAddress, Label, Users};
+use crate::user::{Label, PostalAddress, Users};
 
 const TOMORROW: u64 = START.0 + 86_400_000;
 
@@ -29,7 +30,9 @@ fn grant_action(role: Role, holder: RoleHolder, ends_ms: Option<u64>) -> TestAct
 
 fn join_until_action(user: UserId, group: GroupId, ends_ms: u64) -> TestAction<'static> {
     let (period, provenance) = (Some(MembershipPeriod { starts_ms: 0, ends_ms }), Provenance::Administrator);
-    Box::new(move |tx, caller| group::add_member(tx, &vo(), user, group, period, provenance, caller).into_result().map(drop))
+    Box::new(move |tx, caller| {
+        group::add_member(tx, &vo(), user, group, period, provenance, caller).into_result().map(drop)
+    })
 }
 
 #[test]
@@ -38,7 +41,8 @@ fn only_an_administrator_renames_a_group_with_a_role_or_its_parent() {
     grant(&fixture, Role::Reader, RoleHolder::Group(MANAGED_SUBGROUP), None);
     for (group, has_role) in [(STAFF, true), (MANAGED_GROUP, true), (OTHER_GROUP, false)] {
         let patch = GroupPatch { name: Some("new".into()), ..GroupPatch::default() };
-        let rename: TestAction<'_> = Box::new(|tx, caller| group::update(tx, &vo(), group, &patch, None, caller).into_result().map(drop));
+        let rename: TestAction<'_> =
+            Box::new(|tx, caller| group::update(tx, &vo(), group, &patch, None, caller).into_result().map(drop));
         assert_eq!([PIA, ADA].map(|user| succeeds(&fixture, user, &rename)), [!has_role, true], "{group}");
     }
 }
@@ -54,7 +58,9 @@ fn a_temporary_administrator_cannot_take_a_role_that_outlasts_their_own() {
             grant_action(Role::Administrator, holder, Some(TOMORROW + 1)),
             grant_action(Role::UserAdministrator, RoleHolder::User(BEN), None),
             grant_action(Role::Reader, RoleHolder::Group(OTHER_GROUP), None),
-            Box::new(|tx, caller| user::set_authority(tx, &vo(), BEN, Authority::Administrator, true, caller).into_result().map(drop)),
+            Box::new(|tx, caller| {
+                user::set_authority(tx, &vo(), BEN, Authority::Administrator, true, caller).into_result().map(drop)
+            }),
             Box::new(|tx, caller| group::add_manager(tx, &vo(), MANAGED_GROUP, BEN, caller).into_result()),
             join_action(BEN, STAFF),
             move_group_action(OTHER_GROUP, Some(STAFF)),
@@ -91,7 +97,10 @@ fn an_administrator_cannot_extend_the_membership_that_gives_them_the_role() {
 fn a_user_administrator_cannot_make_their_own_account_a_service_account() {
     let fixture = setup();
     let patch = UserPatch { service_account: Some(true), ..UserPatch::default() };
-    assert_eq!([PIA, BEN].map(|user| succeeds(&fixture, PIA, &update_user_action(&fixture, user, patch.clone()))), [false, true]);
+    assert_eq!(
+        [PIA, BEN].map(|user| succeeds(&fixture, PIA, &update_user_action(&fixture, user, patch.clone()))),
+        [false, true]
+    );
 }
 
 #[test]
@@ -99,8 +108,15 @@ fn a_user_name_is_never_another_users_id() {
     let fixture = setup();
     let name = |id: UserId| UserPatch { user_name: Some(id.to_string().to_uppercase()), ..UserPatch::default() };
     let unused = UserId([0xab; 16]);
-    assert_eq!([PIA, unused].map(|id| succeeds(&fixture, ADA, &update_user_action(&fixture, BEN, name(id)))), [false, true]);
-    assert_eq!(name(unused).validate().unwrap_err().field, "userName", "an applicant may have chosen a pairwise subject");
+    assert_eq!(
+        [PIA, unused].map(|id| succeeds(&fixture, ADA, &update_user_action(&fixture, BEN, name(id)))),
+        [false, true]
+    );
+    assert_eq!(
+        name(unused).validate().unwrap_err().field,
+        "userName",
+        "an applicant may have chosen a pairwise subject"
+    );
 }
 
 #[test]
@@ -108,7 +124,8 @@ fn only_an_administrator_adds_the_password_grant() {
     let fixture = setup();
     let (realm, patch) =
         (fixture.realm(), ClientPatch { grant_types: Some(vec!["password".into()]), ..ClientPatch::default() });
-    let add: TestAction<'_> = Box::new(|tx, caller| client::update(tx, &realm, &id("wiki"), &patch, caller).into_result().map(drop));
+    let add: TestAction<'_> =
+        Box::new(|tx, caller| client::update(tx, &realm, &id("wiki"), &patch, caller).into_result().map(drop));
     assert_eq!([CLEO, ADA].map(|user| succeeds(&fixture, user, &add)), [false, true]);
 }
 
@@ -123,13 +140,26 @@ fn a_group_manager_sees_only_a_summary_of_other_users() {
     });
     let record = |reader, permission, user| {
         let caller = session_caller(&fixture, reader);
-        fixture.store.with_view(|view| authorize_read(view, &vo(), &caller, permission)?.user(user)).unwrap().unwrap().row
+        fixture
+            .store
+            .with_view(|view| authorize_read(view, &vo(), &caller, permission)?.user(user))
+            .unwrap()
+            .unwrap()
+            .row
     };
-    for permission in [Permission::ReadUser(BEN), Permission::ReadAccount(BEN), Permission::SearchUsers, Permission::ReadGroup(MANAGED_GROUP)] {
+    for permission in [
+        Permission::ReadUser(BEN),
+        Permission::ReadAccount(BEN),
+        Permission::SearchUsers,
+        Permission::ReadGroup(MANAGED_GROUP),
+    ] {
         let ben = record(MAX, permission, BEN);
         assert!(ben.addresses.is_empty() && ben.labels.is_empty(), "{permission:?}");
         assert_eq!((ben.user_name.as_str(), ben.emails.len()), ("ben", 1));
         assert_eq!((ben.attributes.len(), ben.assurance.len(), ben.locale.as_str()), (0, 0, ""), "{permission:?}");
-        assert_eq!([record(MAX, permission, MAX), record(PIA, permission, BEN)].map(|user| user.attributes.len()), [1, 1]);
+        assert_eq!(
+            [record(MAX, permission, MAX), record(PIA, permission, BEN)].map(|user| user.attributes.len()),
+            [1, 1]
+        );
     }
 }

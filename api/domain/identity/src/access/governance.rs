@@ -2,9 +2,9 @@
 
 use raft_store_core::{AbortError, Read};
 
+use super::bulk::check_permissions;
 use super::caller::Caller;
 use super::permission::Permission;
-use super::bulk::check_permissions;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::RoleHolder;
 
@@ -28,7 +28,8 @@ pub fn can_approve(
     proposer: Option<UserId>,
     holder: RoleHolder,
 ) -> Result<bool, AbortError> {
-    let is_independent = caller.user_id().is_some_and(|user| Some(user) != proposer && RoleHolder::User(user) != holder);
+    let is_independent =
+        caller.user_id().is_some_and(|user| Some(user) != proposer && RoleHolder::User(user) != holder);
     Ok(is_independent || can_skip_approval(read, realm, caller)?)
 }
 

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{AbortError, Read};
 
-use super::caller::Caller;
-use super::rank::{PrivilegeHolder, require_rank};
-use super::permission::Permission;
 use super::bulk::check_permissions;
+use super::caller::Caller;
+use super::permission::Permission;
+use super::rank::{PrivilegeHolder, require_rank};
 use crate::ids::{GroupId, RealmId};
 use crate::policy::{self, PolicyRule, UserSelector};
 use crate::realm;

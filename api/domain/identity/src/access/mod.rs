@@ -21,24 +21,24 @@
 //!
 //! Some operations need no permission, only a secret: a password, a code, a refresh token or a one-time link.
 
+mod account_part;
 mod audience;
+mod bulk;
 mod caller;
 mod client_owners;
 mod clients;
+mod context;
 mod enrolment;
 mod governance;
 mod mandatory_groups;
 mod own_roles;
-mod account_part;
-mod privileges;
-mod source_filter;
-mod rank;
-mod references;
 mod permission;
-mod role;
+mod privileges;
+mod rank;
 mod read_access;
-mod bulk;
-mod context;
+mod references;
+mod role;
+mod source_filter;
 mod step_up;
 mod user_summary;
 
@@ -58,33 +58,33 @@ mod tests;
 use raft_store_core::{AbortError, AuditChain, PermissionDenial, Read, Tx};
 use serde_json::Value;
 
+pub use account_part::AccountPart;
 pub(crate) use audience::{can_carry_roles, requires_second_factor, roles_require_second_factor};
+pub use bulk::check_permissions;
 pub use caller::{Caller, Principal};
 pub use client_owners::has_unverified_sector;
 pub(crate) use client_owners::{
     can_claim_client, can_delete_own_client, check_owner_update, check_privileged_update, check_sector, sector_host,
 };
 pub use clients::can_request_decisions;
-pub(crate) use clients::{authorize_dependant_deletion, authorize_client_extension};
+pub(crate) use clients::{authorize_client_extension, authorize_dependant_deletion};
 pub use enrolment::{
-    can_add_invitee, can_admit, can_invite, can_label_new_user, is_invitation_authorized, joining_grants_roles,
-    authorize_admission,
+    authorize_admission, can_add_invitee, can_admit, can_invite, can_label_new_user, is_invitation_authorized,
+    joining_grants_roles,
 };
 pub use governance::{can_approve, can_confirm_access, can_skip_approval};
 pub use mandatory_groups::first_mandatory_group;
 pub use own_roles::extends_own_role;
 pub(crate) use own_roles::{CurrentRoles, authorize_permanent_grant};
-pub use account_part::AccountPart;
+pub use permission::Permission;
 pub use privileges::is_privileged_user;
 pub(crate) use privileges::{is_privileged_client, user_privileges};
 pub use rank::can_manage_client;
-pub(crate) use rank::{PrivilegeHolder, require_rank, authorize_client_management, authorize_group_rename};
-pub(crate) use references::{can_delete_referenced_group, can_rename_policy_group, can_resolve_references};
-pub use permission::Permission;
+pub(crate) use rank::{PrivilegeHolder, authorize_client_management, authorize_group_rename, require_rank};
 pub use read_access::ReadAccess;
-pub use bulk::check_permissions;
-pub use step_up::{can_add_credential, has_recent_login, needs_step_up};
+pub(crate) use references::{can_delete_referenced_group, can_rename_policy_group, can_resolve_references};
 pub(crate) use step_up::{authorize_new_credential, require_strength};
+pub use step_up::{can_add_credential, has_recent_login, needs_step_up};
 
 use crate::event;
 use crate::ids::RealmId;
@@ -105,15 +105,27 @@ pub struct WriteAccess<'a> {
 ///
 /// # Errors
 /// [`AbortError::denied`] when the caller lacks the permission.
-pub fn authorize<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, permission: Permission) -> Result<WriteAccess<'a>, AbortError> {
+pub fn authorize<'a>(
+    read: &impl Read,
+    realm: &'a RealmId,
+    caller: &'a Caller,
+    permission: Permission,
+) -> Result<WriteAccess<'a>, AbortError> {
     require_permission(read, realm, caller, permission).map(|_| WriteAccess { realm, caller })
 }
 
 /// Performs the checks of [`authorize`] and returns the caller's access context.
-fn require_permission(read: &impl Read, realm: &RealmId, caller: &Caller, permission: Permission) -> Result<AccessContext, AbortError> {
+fn require_permission(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: &Caller,
+    permission: Permission,
+) -> Result<AccessContext, AbortError> {
     let context = AccessContext::resolve(read, realm, caller)?;
     if !context.has_permission(read, realm, permission)? {
-        return Err(AbortError::denied(PermissionDenial::MissingPermission(permission.required_scope(caller.user_id()))));
+        return Err(AbortError::denied(PermissionDenial::MissingPermission(
+            permission.required_scope(caller.user_id()),
+        )));
     }
     if !permission.is_self_service(caller.user_id()) && context.lacks_required_factor(read)? {
         return Err(AbortError::denied(PermissionDenial::StepUpRequired));
@@ -136,7 +148,12 @@ pub const fn has_public_statistics(realm: &Realm) -> bool {
 ///
 /// # Errors
 /// As [`authorize`].
-pub fn authorize_read<'a, R: Read>(read: &'a R, realm: &'a RealmId, caller: &Caller, permission: Permission) -> Result<ReadAccess<'a, R>, AbortError> {
+pub fn authorize_read<'a, R: Read>(
+    read: &'a R,
+    realm: &'a RealmId,
+    caller: &Caller,
+    permission: Permission,
+) -> Result<ReadAccess<'a, R>, AbortError> {
     let context = require_permission(read, realm, caller, permission)?;
     let group_manager = context.reads_as_group_manager(read, realm, permission)?;
     Ok(ReadAccess::new(read, realm).for_caller(caller).for_group_manager(group_manager))
@@ -155,7 +172,13 @@ impl<'a> WriteAccess<'a> {
     }
 
     /// Writes an event into the realm's audit chain, as part of the transaction. `changes` must never hold a secret.
-    pub(crate) fn record_event(&self, tx: &mut Tx<'_>, action: &str, object: &str, changes: Value) -> Result<(), AbortError> {
+    pub(crate) fn record_event(
+        &self,
+        tx: &mut Tx<'_>,
+        action: &str,
+        object: &str,
+        changes: Value,
+    ) -> Result<(), AbortError> {
         event::record(tx, &AuditChain::Realm(self.realm.to_string()), action, object, changes, self.caller)
     }
 }

@@ -6,7 +6,7 @@ use super::caller::Caller;
 use crate::app_role::{self, CatalogueCache};
 use crate::group::Memberships;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::{self, AnyRole, RoleHolder, Role};
+use crate::role::{self, AnyRole, Role, RoleHolder};
 use crate::user;
 
 /// Converts a stored end time, in which zero means "never", into a comparable value.
@@ -19,7 +19,8 @@ pub(crate) struct CurrentRoles(Vec<(AnyRole, u64)>);
 
 impl CurrentRoles {
     fn load(read: &impl Read, realm: &RealmId, id: UserId) -> Result<Self, AbortError> {
-        let user = user::get(read, realm, id)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
+        let user =
+            user::get(read, realm, id)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
         let administrative = role::list_for_user(read, realm, &user)?.into_iter();
         let administrative = administrative.map(|held| (AnyRole::Administrative(held.role), expiry(held.ends_ms)));
         let application_roles = CatalogueCache::new(read, realm).effective_roles(id, &|_| true)?.into_iter();
@@ -88,7 +89,9 @@ pub fn extends_own_role(
     let Some(id) = caller.user_id() else { return Ok(false) };
     let holder_ends_ms = match holder {
         RoleHolder::User(user) => (user == id).then_some(0),
-        RoleHolder::Group(group) => read.get::<Memberships>(&(realm.clone(), id, group))?.map(|stored| stored.row.ends_ms),
+        RoleHolder::Group(group) => {
+            read.get::<Memberships>(&(realm.clone(), id, group))?.map(|stored| stored.row.ends_ms)
+        }
     };
     let Some(holder_ends_ms) = holder_ends_ms else { return Ok(false) };
     let (current, new_expiry) = (CurrentRoles::load(read, realm, id)?, expiry(ends_ms).min(expiry(holder_ends_ms)));

@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 use raft_store_core::{AbortError, PermissionDenial, Read};
 
 use super::caller::Caller;
-use super::privileges::{client_privileges, user_privileges};
-use super::permission::Permission;
 use super::context::AccessContext;
+use super::permission::Permission;
+use super::privileges::{client_privileges, user_privileges};
 use super::{WriteAccess, authorize};
 use crate::app_role::{self, RoleName};
 use crate::client::{self, Client};
@@ -37,7 +37,12 @@ pub(crate) enum PrivilegeHolder<'a> {
 ///
 /// # Errors
 /// [`PermissionDenial::Outranked`] when the caller has fewer privileges.
-pub(crate) fn require_rank(read: &impl Read, realm: &RealmId, caller: &Caller, holder: PrivilegeHolder<'_>) -> Result<(), AbortError> {
+pub(crate) fn require_rank(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: &Caller,
+    holder: PrivilegeHolder<'_>,
+) -> Result<(), AbortError> {
     if AccessContext::resolve(read, realm, caller)?.has_rank(read, realm, holder)? {
         return Ok(());
     }
@@ -46,7 +51,12 @@ pub(crate) fn require_rank(read: &impl Read, realm: &RealmId, caller: &Caller, h
 
 /// Checks that a caller has at least the privileges of a group and of all its descendants, whose full names change with
 /// its name. Only an administrator may rename a subtree that is too large to check.
-pub(crate) fn authorize_group_rename(read: &impl Read, realm: &RealmId, caller: &Caller, id: GroupId) -> Result<(), AbortError> {
+pub(crate) fn authorize_group_rename(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: &Caller,
+    id: GroupId,
+) -> Result<(), AbortError> {
     if AccessContext::resolve(read, realm, caller)?.covers(read, realm, &[Role::Administrator])? {
         return Ok(());
     }
@@ -84,17 +94,31 @@ pub(crate) fn authorize_client_management<'a>(
 ///
 /// # Errors
 /// When the caller's credential is no longer valid, or storage fails.
-pub fn can_manage_client(read: &impl Read, realm: &RealmId, caller: &Caller, id: &ClientId) -> Result<bool, AbortError> {
+pub fn can_manage_client(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: &Caller,
+    id: &ClientId,
+) -> Result<bool, AbortError> {
     match authorize_client_management(read, realm, caller, id) {
         Ok(_) => Ok(true),
-        Err(abort) if matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => Ok(false),
+        Err(abort)
+            if matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) =>
+        {
+            Ok(false)
+        }
         Err(abort) => Err(abort),
     }
 }
 
 impl AccessContext {
     /// Whether the caller has at least the holder's privileges. See [`require_rank`].
-    pub(super) fn has_rank(&self, read: &impl Read, realm: &RealmId, holder: PrivilegeHolder<'_>) -> Result<bool, AbortError> {
+    pub(super) fn has_rank(
+        &self,
+        read: &impl Read,
+        realm: &RealmId,
+        holder: PrivilegeHolder<'_>,
+    ) -> Result<bool, AbortError> {
         if self.is_known_administrator() {
             return Ok(true);
         }
@@ -109,7 +133,12 @@ impl AccessContext {
 
     /// Whether the caller may grant and revoke these application roles. Administrators may, and so may users who hold
     /// them with no expiry.
-    fn can_grant_app_roles(&self, read: &impl Read, realm: &RealmId, roles: &BTreeSet<RoleName>) -> Result<bool, AbortError> {
+    fn can_grant_app_roles(
+        &self,
+        read: &impl Read,
+        realm: &RealmId,
+        roles: &BTreeSet<RoleName>,
+    ) -> Result<bool, AbortError> {
         if roles.is_empty() || self.covers(read, realm, &[Role::Administrator])? {
             return Ok(true);
         }

@@ -5,23 +5,25 @@ use raft_store_core::{AbortError, AuditChain, Read, Revision, StoredRecord, Time
 use super::caller::Caller;
 use super::source_filter::SourceFilter;
 use super::user_summary::summarise_user;
-use crate::audit::{self, AuditSearchPage, AuditFilter};
+use crate::audit::{self, AuditFilter, AuditSearchPage};
 use crate::client::registration::{self, ClientRegistration};
 use crate::client::{self, Clients};
 use crate::consent::{self, ClientAccessList};
 use crate::exchange::policy::ExchangePolicies;
 use crate::factor::{self, UserFactors};
-use crate::group::{self, GroupManagers, EffectiveGroup, Groups, GroupsOfUser, MembersOfGroup, Membership, Memberships};
+use crate::group::{
+    self, EffectiveGroup, GroupManagers, Groups, GroupsOfUser, MembersOfGroup, Membership, Memberships,
+};
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::policy::{self, PolicyId, ScopePolicies};
 use crate::references::{Reference, ReferenceTarget, find};
 use crate::refresh::{self, ActiveRefreshToken, RefreshFamilies};
-use crate::restore::{self, HeldEndDates, HeldRoleEnds, HeldEndDateStatus};
-use crate::role::{self, AnyRole, RoleGrants, EffectiveRole, RoleHolder, Role};
+use crate::restore::{self, HeldEndDateStatus, HeldEndDates, HeldRoleEnds};
+use crate::role::{self, AnyRole, EffectiveRole, Role, RoleGrants, RoleHolder};
 use crate::session::{self, Sessions};
 use crate::token::GrantId;
 use crate::user::{self, CertificateIdentity, DistinguishedName, Provenance, Users};
-use crate::voms::{self, Fqan, GroupExplanation, VoMemberListing, MemberListError, Vos};
+use crate::voms::{self, Fqan, GroupExplanation, MemberListError, VoMemberListing, Vos};
 use crate::{exchange, password, signin, token};
 
 /// Read access to a realm at one state of the store. Obtained only from [`super::see`] and [`super::WriteAccess`].
@@ -64,7 +66,10 @@ impl<'a, R> ReadAccess<'a, R> {
         self.group_manager.is_some()
     }
 
-    fn filter_users(self, users: impl IntoIterator<Item = StoredRecord<Users>>) -> impl Iterator<Item = StoredRecord<Users>> {
+    fn filter_users(
+        self,
+        users: impl IntoIterator<Item = StoredRecord<Users>>,
+    ) -> impl Iterator<Item = StoredRecord<Users>> {
         let Self { source_filter: filter, group_manager, .. } = self;
         users.into_iter().filter_map(move |mut user| match filter {
             Some(filter) => filter.filter_user(user),
@@ -151,7 +156,11 @@ impl<R: Read> ReadAccess<'_, R> {
     }
 
     /// Keeps the items whose user and group are both visible.
-    fn filter_visible<T>(self, items: Vec<T>, selector: impl Fn(&T) -> (UserId, GroupId)) -> Result<Vec<T>, AbortError> {
+    fn filter_visible<T>(
+        self,
+        items: Vec<T>,
+        selector: impl Fn(&T) -> (UserId, GroupId),
+    ) -> Result<Vec<T>, AbortError> {
         if self.source_filter.is_none() {
             return Ok(items);
         }
@@ -233,7 +242,8 @@ impl<R: Read> ReadAccess<'_, R> {
     pub fn member_ids(self, group: GroupId) -> Result<Vec<UserId>, AbortError> {
         let members = self.read.all::<MembersOfGroup>(&(self.realm.clone(), group))?;
         // An identity source must not remove members who were added locally.
-        let is_visible = |row: &Membership| self.source_filter.is_none() || row.provenance == Provenance::IdentitySource.to_stored();
+        let is_visible =
+            |row: &Membership| self.source_filter.is_none() || row.provenance == Provenance::IdentitySource.to_stored();
         Ok(members.into_iter().filter(|member| is_visible(&member.row)).map(|member| member.key.1).collect())
     }
 
@@ -312,7 +322,9 @@ impl ReadAccess<'_, View<'_>> {
         let Some(filter) = self.source_filter else {
             return Ok(self.filter_users(user::list(self.read, self.realm, after, limit)?).collect());
         };
-        Ok(self.filter_users(user::managed::list_by_source(self.read, self.realm, &filter.source_id()?, after, limit)?).collect())
+        Ok(self
+            .filter_users(user::managed::list_by_source(self.read, self.realm, &filter.source_id()?, after, limit)?)
+            .collect())
     }
 
     /// Returns the users with this external ID, which a provisioning client assigned.
@@ -390,7 +402,11 @@ impl ReadAccess<'_, View<'_>> {
 
     /// Lists at most `limit` role assignments after `after`: temporary ones, those to a group, and those of roles
     /// introduced in 0.3.
-    pub fn role_assignments(self, after: Option<(RoleHolder, Role)>, limit: usize) -> Result<Vec<StoredRecord<RoleGrants>>, AbortError> {
+    pub fn role_assignments(
+        self,
+        after: Option<(RoleHolder, Role)>,
+        limit: usize,
+    ) -> Result<Vec<StoredRecord<RoleGrants>>, AbortError> {
         role::list(self.read, self.realm, after, limit)
     }
 
@@ -406,7 +422,10 @@ impl ReadAccess<'_, View<'_>> {
 
     /// Returns the certificates with this subject, each with its holder. Different CAs may have issued the same subject
     /// to different users.
-    pub fn certificates_by_subject(self, subject: &DistinguishedName) -> Result<Vec<(UserId, CertificateIdentity)>, AbortError> {
+    pub fn certificates_by_subject(
+        self,
+        subject: &DistinguishedName,
+    ) -> Result<Vec<(UserId, CertificateIdentity)>, AbortError> {
         user::find_by_subject(self.read, self.realm, subject)
     }
 
@@ -432,7 +451,11 @@ impl ReadAccess<'_, View<'_>> {
     }
 
     /// Lists at most `limit` of the organisation's own clients that have a home page, after `after`, ordered by name.
-    pub fn clients_with_home_page(self, after: Option<&ClientId>, limit: usize) -> Result<Vec<StoredRecord<Clients>>, AbortError> {
+    pub fn clients_with_home_page(
+        self,
+        after: Option<&ClientId>,
+        limit: usize,
+    ) -> Result<Vec<StoredRecord<Clients>>, AbortError> {
         client::list_with_home_page(self.read, self.realm, after, limit)
     }
 
@@ -443,13 +466,22 @@ impl ReadAccess<'_, View<'_>> {
 
     /// Lists at most `limit` refresh families after `after`, ordered by grant, and never more than
     /// [`refresh::MAX_PAGE`]. Their grants may no longer be valid.
-    pub fn refresh_families(self, after: Option<GrantId>, limit: usize) -> Result<Vec<StoredRecord<RefreshFamilies>>, AbortError> {
+    pub fn refresh_families(
+        self,
+        after: Option<GrantId>,
+        limit: usize,
+    ) -> Result<Vec<StoredRecord<RefreshFamilies>>, AbortError> {
         refresh::list(self.read, self.realm, after, limit)
     }
 
     /// Searches the realm's audit chain, newest first. Examines at most [`audit::MAX_SCANNED`] events.
     pub fn audit_events(self, search: &AuditFilter<'_>) -> Result<AuditSearchPage, AbortError> {
         let actor_user = search.actor.as_deref().map(|actor| self.user_by_name(actor)).transpose()?.flatten();
-        audit::search_chain(self.read, &AuditChain::Realm(self.realm.to_string()), search, actor_user.map(|user| user.key.1))
+        audit::search_chain(
+            self.read,
+            &AuditChain::Realm(self.realm.to_string()),
+            search,
+            actor_user.map(|user| user.key.1),
+        )
     }
 }

@@ -2,9 +2,9 @@
 
 use raft_store_core::{AbortError, Read};
 
+use super::bulk::check_permissions;
 use super::caller::Caller;
 use super::permission::Permission;
-use super::bulk::check_permissions;
 use crate::group::Group;
 use crate::ids::RealmId;
 

@@ -11,7 +11,8 @@ pub(super) const CLIENT_ADMIN_SCOPE: &str = "iam:admin.clients";
 /// Readers have the permissions that these scopes grant, and may have the scopes in their tokens.
 const READER_SCOPES: [&str; 4] = ["scim:read", "iam:admin.read", "registration:read", "voms:read"];
 /// User administrators have the permissions that these scopes grant, and may have the scopes in their tokens.
-const USER_ADMIN_SCOPES: [&str; 5] = ["scim:read", "scim:write", "registration:read", "registration:write", "voms:read"];
+const USER_ADMIN_SCOPES: [&str; 5] =
+    ["scim:read", "scim:write", "registration:read", "registration:write", "voms:read"];
 
 impl Role {
     /// Whether a holder of this role may have a privileged scope in a token. A scope is granted only if the role

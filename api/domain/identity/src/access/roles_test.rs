@@ -7,12 +7,12 @@ use raft_store_core::{AbortError, StoreError, TxDecision};
 use super::tests::{client_token_caller, session_caller, user_token_caller};
 use super::*;
 use crate::client::{self, ClientPatch, ClientSecret, NewClient, RevocationScope, registration};
-use crate::group::{self, NewGroup, MembershipPeriod};
+use crate::group::{self, MembershipPeriod, NewGroup};
 use crate::ids::{GroupId, UserId};
 use crate::link::{self, LinkKind};
 use crate::opaque::{OpaqueToken, TokenHash};
 use crate::password::{self, HashParams, PasswordHash};
-use crate::role::{self, RoleHolder, Role};
+use crate::role::{self, Role, RoleHolder};
 use crate::step::{OperationError, TransactionStep};
 use crate::testing::{START, id, root, vo};
 use crate::token::testing::{TokenFixture, gid, scope_list, uid};
@@ -196,7 +196,9 @@ fn takeover_actions(user: UserId) -> Vec<(&'static str, TestAction<'static>)> {
         ),
         (
             "an account elsewhere",
-            Box::new(move |tx, caller| user::link_identity(tx, &vo(), user, &external, by, caller).into_result().map(drop)),
+            Box::new(move |tx, caller| {
+                user::link_identity(tx, &vo(), user, &external, by, caller).into_result().map(drop)
+            }),
         ),
         ("a suspension", Box::new(move |tx, by| user::set_status(tx, &vo(), user, false, by).into_result().map(drop))),
         ("a deletion", Box::new(move |tx, by| user::delete(tx, &vo(), user, by).into_result())),
@@ -320,7 +322,10 @@ fn each_role_grants_its_permissions_and_allows_no_escalation() {
 fn a_token_grants_no_more_than_its_scopes() {
     let fixture = setup();
     let more = "iam:admin.clients iam:self.write registration:write proxy:generate";
-    for by in [user_token_caller(&fixture, 3, "openid iam:admin.clients iam:self.write"), client_token_caller(&fixture, "console", more)] {
+    for by in [
+        user_token_caller(&fixture, 3, "openid iam:admin.clients iam:self.write"),
+        client_token_caller(&fixture, "console", more),
+    ] {
         for (expected, description, action) in [
             ('+', "make a client", create_client_action(&fixture, "openid storage.read:/")),
             ('+', "make one that manages clients", create_client_action(&fixture, "iam:admin.clients")),
@@ -376,7 +381,8 @@ fn a_role_stops_applying_immediately_however_it_is_lost() {
     grant(&fixture, Role::UserAdministrator, RoleHolder::Group(OTHER_GROUP), None);
     fixture.join(1, 6);
     let may_help = |by: &Caller| try_action(&fixture, by, "password", &set_password_action(uid(8)));
-    let (ben, alice, pia) = (session_caller(&fixture, BEN), session_caller(&fixture, uid(1)), session_caller(&fixture, PIA));
+    let (ben, alice, pia) =
+        (session_caller(&fixture, BEN), session_caller(&fixture, uid(1)), session_caller(&fixture, PIA));
     let tokens = [2, 1, 5].map(|user| user_token_caller(&fixture, user, "openid scim:write"));
     let all = || [&ben, &alice, &pia, &tokens[0], &tokens[1], &tokens[2]].map(may_help);
     assert_eq!(all(), ['+'; 6]);

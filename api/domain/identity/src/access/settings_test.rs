@@ -72,13 +72,20 @@ fn administrators_change_user_and_branding_settings_and_operators_change_all() {
     };
     let expected = sorted(ADMINISTRATOR_SETTINGS.map(str::to_owned).to_vec());
     assert_eq!(sorted(changeable_settings(&fixture, &session_caller(&fixture, uid(3)))), expected);
-    assert_eq!(sorted(changeable_settings(&fixture, &client_token_caller(&fixture, "administers", "iam:admin.write"))), expected);
+    assert_eq!(
+        sorted(changeable_settings(&fixture, &client_token_caller(&fixture, "administers", "iam:admin.write"))),
+        expected
+    );
     assert_eq!(changeable_settings(&fixture, &root()).len(), patches(&fixture).len());
     // A reader, a user administrator, a client administrator, an auditor, a group manager and an ordinary member.
     for user in [4, 5, 6, 7, 8, 2] {
         assert_eq!(changeable_settings(&fixture, &session_caller(&fixture, uid(user))), [""; 0], "{user}");
     }
-    assert_eq!(changeable_settings(&fixture, &user_token_caller(&fixture, 3, "openid")), [""; 0], "a token lends no more than its scopes");
+    assert_eq!(
+        changeable_settings(&fixture, &user_token_caller(&fixture, 3, "openid")),
+        [""; 0],
+        "a token lends no more than its scopes"
+    );
 }
 
 #[test]

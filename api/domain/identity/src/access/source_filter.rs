@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, View};
 
 use super::caller::{Caller, CallerCredential};
 use crate::group::{self, Groups};
-use crate::ids::{GroupId, MAX_SOURCE_ID, SourceId, RealmId};
+use crate::ids::{GroupId, MAX_SOURCE_ID, RealmId, SourceId};
 use crate::text::fold;
 use crate::user::{self, SourceLink, UserStatus, Users};
 
@@ -60,7 +60,11 @@ impl SourceFilter {
 
     /// Returns the group if it belongs to the source. A group directly below one that is not the source's is returned
     /// without a parent.
-    pub(super) fn filter_group(&self, read: &impl Read, mut group: StoredRecord<Groups>) -> Result<Option<StoredRecord<Groups>>, AbortError> {
+    pub(super) fn filter_group(
+        &self,
+        read: &impl Read,
+        mut group: StoredRecord<Groups>,
+    ) -> Result<Option<StoredRecord<Groups>>, AbortError> {
         if group.row.source != self.name() {
             return Ok(None);
         }

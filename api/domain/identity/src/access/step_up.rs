@@ -3,8 +3,8 @@
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Timestamp};
 
 use super::caller::{Caller, CallerCredential};
-use super::privileges::is_privileged_user;
 use super::context::{AccessContext, AuthStrength};
+use super::privileges::is_privileged_user;
 use crate::ids::{RealmId, UserId};
 use crate::session::{self, LiveSession, RECENT_SIGN_IN_MS};
 use crate::user::Users;
@@ -45,7 +45,10 @@ pub fn has_recent_login(read: &impl Read, realm: &RealmId, caller: &Caller) -> R
             session::validate(read, realm, hash)?.is_ok_and(|session| is_recent(session.auth_time_ms()))
         }
         CallerCredential::Token(_, token) => token.authentication().0.is_some_and(is_recent),
-        CallerCredential::Operator | CallerCredential::ScimKey(..) | CallerCredential::Inviter(_) | CallerCredential::None => false,
+        CallerCredential::Operator
+        | CallerCredential::ScimKey(..)
+        | CallerCredential::Inviter(_)
+        | CallerCredential::None => false,
     })
 }
 
@@ -61,7 +64,8 @@ pub(crate) fn require_strength(read: &impl Read, realm: &RealmId, caller: &Calle
 /// Whether a session is recent enough to add a credential to its account. A form that is being submitted gets twice the time.
 #[must_use]
 pub fn can_add_credential(session: &LiveSession, now: Timestamp, is_submitting: bool) -> bool {
-    now.0.saturating_sub(session.auth_time_ms()) <= if is_submitting { 2 * RECENT_SIGN_IN_MS } else { RECENT_SIGN_IN_MS }
+    now.0.saturating_sub(session.auth_time_ms())
+        <= if is_submitting { 2 * RECENT_SIGN_IN_MS } else { RECENT_SIGN_IN_MS }
 }
 
 /// Enforces [`can_add_credential`] for a user's own session. Tokens with `iam:self.write` are meant for scripts.

@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
-use raft_store_core::{PermissionDenial, ClusterLevel, StoreError};
+use raft_store_core::{ClusterLevel, PermissionDenial, StoreError};
 use woad_test_authenticator::PasskeyAlgorithm;
 
-use super::{Caller, Permission, has_recent_login, authorize, check_permissions};
+use super::{Caller, Permission, authorize, check_permissions, has_recent_login};
 use crate::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY};
 use crate::client::{ClientPatch, ClientSecret, registration};
-use crate::factor::testing::{sign_challenge, enrol_app, enrol_passkey, require_mfa, sign_in};
+use crate::factor::testing::{enrol_app, enrol_passkey, require_mfa, sign_challenge, sign_in};
 use crate::factor::{self, ChangeFactorError};
-use crate::role::{self, RoleHolder, Role};
+use crate::role::{self, Role, RoleHolder};
 use crate::signin::testing::expect_signed_in;
 use crate::testing::{START, id, root, vo};
 use crate::token;
@@ -24,9 +24,11 @@ fn session_caller(flow: &FlowFixture) -> Caller {
 fn token_caller(flow: &FlowFixture, scope: &str) -> Caller {
     let all = "openid offline_access iam:self.write iam:admin.write iam:admin.read";
     flow.patch_client("web", &ClientPatch { scope: Some(all.into()), ..ClientPatch::default() });
-    let text = flow.issue_access_token(&flow.redeem(&flow.issue_code(&WEB_QUERY.replace("profile", scope))).unwrap().permit);
+    let text =
+        flow.issue_access_token(&flow.redeem(&flow.issue_code(&WEB_QUERY.replace("profile", scope))).unwrap().permit);
     let realm = flow.fixture.realm();
-    let token = flow.fixture.store.with_view(|view| token::verify(view, &realm, &flow.fixture.keys, &text)).unwrap().unwrap();
+    let token =
+        flow.fixture.store.with_view(|view| token::verify(view, &realm, &flow.fixture.keys, &text)).unwrap().unwrap();
     Caller::token(&vo(), Arc::new(token), None, "r")
 }
 
@@ -43,14 +45,18 @@ fn a_role_under_an_mfa_rule_applies_only_after_a_second_factor() {
             .unwrap();
     }
     enrol_app(&flow.fixture, BEN, None);
-    let callers = || [session_caller(&flow), token_caller(&flow, "iam:admin.write"), token_caller(&flow, "iam:admin.read")];
+    let callers =
+        || [session_caller(&flow), token_caller(&flow, "iam:admin.write"), token_caller(&flow, "iam:admin.read")];
     let weak = callers();
     assert!(weak.iter().all(|caller| check(&flow, caller, Permission::ReadRealm).is_ok()));
     require_mfa(&flow.fixture, "administrators", "").unwrap();
     for caller in &weak {
         assert_eq!(check(&flow, caller, Permission::ReadRealm), STEP_UP);
         let permissions = [Permission::ReadRealm, Permission::ReadUser(BEN), Permission::ReadUser(ANNA)];
-        assert_eq!(flow.fixture.store.with_view(|view| check_permissions(view, &vo(), caller, &permissions)).unwrap(), [false, false, true]);
+        assert_eq!(
+            flow.fixture.store.with_view(|view| check_permissions(view, &vo(), caller, &permissions)).unwrap(),
+            [false, false, true]
+        );
     }
     assert_eq!(check(&flow, &weak[1], Permission::ResetFactors(ANNA)), STEP_UP);
     flow.fixture.store.set_level(ClusterLevel::RELEASE_0_3);
@@ -58,7 +64,9 @@ fn a_role_under_an_mfa_rule_applies_only_after_a_second_factor() {
     flow.fixture.store.set_level(ClusterLevel::RELEASE_0_4);
 
     let mut passkey = enrol_passkey(&flow.fixture, ANNA, PasskeyAlgorithm::Es256);
-    flow.session.set(*expect_signed_in(sign_in(&flow.fixture, &sign_challenge(&flow.fixture, &mut passkey)).unwrap()).session.hash());
+    flow.session.set(
+        *expect_signed_in(sign_in(&flow.fixture, &sign_challenge(&flow.fixture, &mut passkey)).unwrap()).session.hash(),
+    );
     assert!(callers().iter().all(|caller| check(&flow, caller, Permission::ReadRealm).is_ok()));
 }
 
@@ -90,10 +98,12 @@ fn a_token_adds_a_first_factor_only_soon_after_the_sign_in() {
 #[test]
 fn an_old_session_cannot_add_an_ssh_key() {
     use crate::user::{NewSshKey, Provenance, SshPublicKey, add_ssh_key};
-    let key =
-        SshPublicKey::parse("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f").unwrap();
+    let key = SshPublicKey::parse("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f")
+        .unwrap();
     let new = NewSshKey { key, label: "laptop".into(), primary: false };
-    for (minutes, expected) in [(29, Ok(true)), (31, Err(StoreError::Denied(PermissionDenial::MissingPermission("a recent sign-in"))))] {
+    for (minutes, expected) in
+        [(29, Ok(true)), (31, Err(StoreError::Denied(PermissionDenial::MissingPermission("a recent sign-in"))))]
+    {
         let flow = FlowFixture::new();
         let (anna, realm) = (session_caller(&flow), flow.fixture.realm());
         flow.fixture.store.set_now(START.plus_ms(20 * 60_000));

@@ -9,7 +9,7 @@ use crate::client::{ClientPatch, GrantType};
 use crate::group::NewGroup;
 use crate::ids::UserId;
 use crate::opaque::TokenHash;
-use crate::role::{self, RoleHolder, Role};
+use crate::role::{self, Role, RoleHolder};
 use crate::session::{self, Amr, SessionParams};
 use crate::testing::{TestRealm, id, new_realm, root, vo};
 use crate::token::testing::{TokenFixture, gid, uid};
@@ -256,7 +256,12 @@ pub(super) fn client_token_caller(fixture: &TokenFixture, name: &str, scopes: &s
     Caller::token(&vo(), verify_token(fixture, &fixture.sign(&token)), None, "r")
 }
 
-fn check_permission(fixture: &TestRealm, realm: &RealmId, caller: &Caller, permission: Permission) -> Result<(), StoreError> {
+fn check_permission(
+    fixture: &TestRealm,
+    realm: &RealmId,
+    caller: &Caller,
+    permission: Permission,
+) -> Result<(), StoreError> {
     fixture.store.with_view(|view| authorize(view, realm, caller, permission).map(drop))
 }
 
@@ -286,7 +291,11 @@ fn sessions_have_the_permissions_of_the_users_roles() {
     let fixture = setup();
     let users = ["administrator", "people", "clients", "auditor", "reader", "manager", "person"];
     let callers = users.into_iter().zip([ADA, uid(5), uid(6), uid(7), ROBIN, ALICE, BEN]);
-    assert_matrix(&fixture, SESSION_MATRIX, &callers.map(|(name, id)| (name, session_caller(&fixture, id))).collect::<Vec<_>>());
+    assert_matrix(
+        &fixture,
+        SESSION_MATRIX,
+        &callers.map(|(name, id)| (name, session_caller(&fixture, id))).collect::<Vec<_>>(),
+    );
 }
 
 #[test]
@@ -303,7 +312,11 @@ fn a_user_token_is_limited_by_both_scopes_and_roles() {
         ("for-openid", 1, "openid"),
         ("person", 2, "openid iam:self.write"),
     ];
-    assert_matrix(&fixture, USER_TOKEN_MATRIX, &callers.map(|(name, account, scopes)| (name, user_token_caller(&fixture, account, scopes))));
+    assert_matrix(
+        &fixture,
+        USER_TOKEN_MATRIX,
+        &callers.map(|(name, account, scopes)| (name, user_token_caller(&fixture, account, scopes))),
+    );
 }
 
 #[test]
@@ -329,7 +342,8 @@ fn clients_have_the_permissions_of_their_scopes() {
 #[test]
 fn labels_and_attributes_of_a_new_group_require_an_administrator() {
     let fixture = setup();
-    let (sync, ops) = (client_token_caller(&fixture, "sync", "scim:write"), client_token_caller(&fixture, "ops", "iam:admin.write"));
+    let (sync, ops) =
+        (client_token_caller(&fixture, "sync", "scim:write"), client_token_caller(&fixture, "ops", "iam:admin.write"));
     let label = Label { name: "wlcg.optional-group".into(), ..Label::default() };
     let attribute = Attribute { name: "rank".into(), value: "1".into(), ..Attribute::default() };
     let mut number = 10;
@@ -368,7 +382,10 @@ fn an_invalidated_credential_grants_no_permission() {
     fixture.transact(|tx| user::set_status(tx, &vo(), ADA, false, &root())).unwrap();
     fixture.disable_client("ops");
     for caller in [ada, ops] {
-        assert_eq!(check_permission(&fixture, &vo(), &caller, Permission::ReadUser(ADA)), Err(StoreError::Denied(PermissionDenial::CredentialInvalid)));
+        assert_eq!(
+            check_permission(&fixture, &vo(), &caller, Permission::ReadUser(ADA)),
+            Err(StoreError::Denied(PermissionDenial::CredentialInvalid))
+        );
     }
 }
 
@@ -378,7 +395,11 @@ fn losing_a_permission_conflicts_with_using_it() {
     let fixture = setup();
     fixture.add_user(9, "eve");
     fixture.transact(|tx| user::set_authority(tx, &vo(), uid(9), Authority::Administrator, true, &root())).unwrap();
-    let (ada, alice, ops) = (session_caller(&fixture, ADA), session_caller(&fixture, ALICE), client_token_caller(&fixture, "ops", "scim:write"));
+    let (ada, alice, ops) = (
+        session_caller(&fixture, ADA),
+        session_caller(&fixture, ALICE),
+        client_token_caller(&fixture, "ops", "scim:write"),
+    );
     let suspend = |caller: Caller| move |tx: &mut Tx<'_>| user::set_status(tx, &vo(), BEN, false, &caller);
     let join = |tx: &mut Tx<'_>| {
         let by = user::Provenance::Administrator;

@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, Read};
 
-use super::permission::Permission;
 use super::context::AccessContext;
+use super::permission::Permission;
 use crate::ids::{RealmId, UserId};
 use crate::user::User;
 
@@ -21,8 +21,9 @@ impl AccessContext {
             Permission::SearchUsers | Permission::ReadGroup(_) | Permission::ManageGroup(_) => true,
             _ => false,
         };
-        let is_limited =
-            shows_others && !self.has_permission(read, realm, Permission::ReadUsers)? && !self.has_permission(read, realm, Permission::Provision)?;
+        let is_limited = shows_others
+            && !self.has_permission(read, realm, Permission::ReadUsers)?
+            && !self.has_permission(read, realm, Permission::Provision)?;
         Ok(is_limited.then_some(user.key.1))
     }
 }

@@ -42,7 +42,8 @@ mod tests {
         let fixture = TestRealm::new();
         let (mine, yours) = (TokenHash::digest(b"mine"), TokenHash::digest(b"yours"));
         let csrf_token = fixture.store.with_view(|view| issue_token(view, &vo(), &mine)).unwrap();
-        let is_valid = |browser| fixture.store.with_view(|view| verify_token(view, &vo(), browser, &csrf_token)).unwrap();
+        let is_valid =
+            |browser| fixture.store.with_view(|view| verify_token(view, &vo(), browser, &csrf_token)).unwrap();
         assert!(is_valid(&mine));
         assert!(!is_valid(&yours));
         fixture.advance_seconds(MAX_FORM_AGE.as_secs() + 1);

@@ -59,14 +59,18 @@ pub fn evaluate(
     params: &LogoutParams<'_>,
 ) -> Result<ValidatedLogout, AbortError> {
     let hinted = match params.id_token_hint {
-        Some(token) if token.contains('.') => verify_id_token(read, realm, keys, token)?.ok().map(LogoutHint::from_claims),
+        Some(token) if token.contains('.') => {
+            verify_id_token(read, realm, keys, token)?.ok().map(LogoutHint::from_claims)
+        }
         Some(short) => LogoutHint::from_short_hint(read, &realm.key, short)?,
         None => None,
     };
     let requested_client = params.client_id.and_then(|id| ClientId::parse(id).ok());
     let client = match (&hinted, requested_client) {
         // A hint for one client together with the `client_id` of another proves nothing about either.
-        (Some(hint), Some(requested_client)) if hint.client != requested_client => return Ok(ValidatedLogout::default()),
+        (Some(hint), Some(requested_client)) if hint.client != requested_client => {
+            return Ok(ValidatedLogout::default());
+        }
         (Some(hint), _) => Some(hint.client.clone()),
         (None, requested_client) => requested_client,
     };
@@ -178,7 +182,11 @@ mod tests {
         let url = logout.redirect.unwrap();
         assert!(url.as_str().starts_with(BYE) && query_parameter(&url, "state").as_deref() == Some("a b\r\n"));
         for bad in [access.as_str(), "x", &hint[..hint.len() - 1]] {
-            assert_eq!(evaluate_params(&flow, &LogoutParams { id_token_hint: Some(bad), ..params }), ValidatedLogout::default(), "{bad:.20}");
+            assert_eq!(
+                evaluate_params(&flow, &LogoutParams { id_token_hint: Some(bad), ..params }),
+                ValidatedLogout::default(),
+                "{bad:.20}"
+            );
         }
     }
 
@@ -187,10 +195,12 @@ mod tests {
         let flow = setup();
         let (hint, access) = issue_tokens(&flow);
         let realm = flow.fixture.realm();
-        let short =
-            |text: &str| flow.fixture.store.with_view(|view| create_short_hint(view, &realm, &flow.fixture.keys, text)).unwrap();
+        let short = |text: &str| {
+            flow.fixture.store.with_view(|view| create_short_hint(view, &realm, &flow.fixture.keys, text)).unwrap()
+        };
         let stands = short(&hint).unwrap();
-        let meant = |hint: &str| evaluate_params(&flow, &LogoutParams { id_token_hint: Some(hint), ..LogoutParams::default() });
+        let meant =
+            |hint: &str| evaluate_params(&flow, &LogoutParams { id_token_hint: Some(hint), ..LogoutParams::default() });
         assert_eq!(meant(&stands), meant(&hint));
         assert_eq!((meant(&stands).user, stands.len() < 200), (Some(ANNA), true));
         assert_eq!((short(&access), short("x"), short(&stands)), (None, None, None));
@@ -203,8 +213,12 @@ mod tests {
         let flow = setup();
         let (hint, _) = issue_tokens(&flow);
         let redirect = |hint: Option<&str>, client: Option<&str>, uri: &str| {
-            let params =
-                LogoutParams { id_token_hint: hint, client_id: client, post_logout_redirect_uri: Some(uri), state: None };
+            let params = LogoutParams {
+                id_token_hint: hint,
+                client_id: client,
+                post_logout_redirect_uri: Some(uri),
+                state: None,
+            };
             evaluate_params(&flow, &params).redirect
         };
         assert!(redirect(Some(&hint), None, BYE).is_some());

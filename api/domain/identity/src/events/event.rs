@@ -96,7 +96,9 @@ impl<'a> From<&'a Principal> for AuditActor<'a> {
             Principal::Anonymous => ("anonymous", "", ""),
             Principal::System => ("system", "", ""),
             Principal::Job(name) => ("system", "", *name),
-            Principal::IdentitySource(id) => return Self { kind: "system".into(), id: "".into(), job: format!("idm:{id}").into() },
+            Principal::IdentitySource(id) => {
+                return Self { kind: "system".into(), id: "".into(), job: format!("idm:{id}").into() };
+            }
         };
         Self { kind: kind.into(), id: id.into(), job: job.into() }
     }

@@ -3,8 +3,8 @@
 
 pub mod audit;
 pub(crate) mod event;
-pub mod stats;
 pub mod outbox;
-pub mod subscription;
 pub mod rejection;
 pub mod schedule;
+pub mod stats;
+pub mod subscription;

@@ -1,6 +1,6 @@
 //! The stored records of event subscriptions. `woad-authorization` decides what is sent to them.
 
-use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath};
+use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId};
 use serde_json::Value;
 
 use crate::client::Clients;

@@ -54,9 +54,8 @@ pub fn filter_due(view: &View<'_>, active: &[ActiveSubject]) -> Result<Vec<Activ
                 last.unwrap_or(Timestamp(0)).plus_ms(WRITE_INTERVAL_MS) <= view.now()
             }
             LifecycleSubject::User(_) => false,
-            LifecycleSubject::Client(id) => {
-                client::get(view, realm, id)?.is_some_and(|client| registration::should_record_use(&client.row, view.now()))
-            }
+            LifecycleSubject::Client(id) => client::get(view, realm, id)?
+                .is_some_and(|client| registration::should_record_use(&client.row, view.now())),
         };
         if is_due {
             due.push((realm.clone(), subject.clone()));

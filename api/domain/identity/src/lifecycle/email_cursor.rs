@@ -34,7 +34,13 @@ pub fn get(read: &impl Read, realm: &RealmId, name: &str) -> Result<Option<Email
 ///
 /// # Errors
 /// When storage fails.
-pub fn set(tx: &mut Tx<'_>, realm: &RealmId, name: &str, through: u64, lifetime: Option<Duration>) -> Result<(), AbortError> {
+pub fn set(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    name: &str,
+    through: u64,
+    lifetime: Option<Duration>,
+) -> Result<(), AbortError> {
     let now = tx.now();
     let expiry_ms = |lifetime: Duration| now.plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX)).0;
     let row = EmailCount { count: 0, counted_ms: now.0, expires_ms: lifetime.map_or(0, expiry_ms), through };

@@ -98,8 +98,13 @@ fn canonical_mailbox(address: &str) -> String {
 }
 
 /// Returns the key of the record for these parts.
-pub(super) fn hashed_key(read: &impl Read, realm: &RealmId, parts: [&[u8]; 2]) -> Result<(RealmId, [u8; 32]), AbortError> {
-    let mut context = hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?));
+pub(super) fn hashed_key(
+    read: &impl Read,
+    realm: &RealmId,
+    parts: [&[u8]; 2],
+) -> Result<(RealmId, [u8; 32]), AbortError> {
+    let mut context =
+        hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?));
     for part in [PURPOSE].into_iter().chain(parts) {
         // Each part is preceded by its length, so that no two lists of parts hash alike.
         context.update(&(part.len() as u64).to_be_bytes());

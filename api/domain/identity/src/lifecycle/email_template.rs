@@ -1,6 +1,6 @@
 //! The email templates that a realm has customised.
 
-use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath};
+use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId};
 
 use crate::ids::RealmId;
 use crate::tables;
@@ -79,8 +79,8 @@ mod tests {
     use prost::Message as _;
 
     use super::*;
-    use crate::golden::{compare, hex};
     use crate::email_rate_limit::EmailCount;
+    use crate::golden::{compare, hex};
 
     #[test]
     fn bytes_of_the_records() {

@@ -98,7 +98,8 @@ impl ImportLedger {
     /// When storage fails.
     pub fn record(&self, tx: &mut Tx<'_>, name: &str, entry: LedgerEntry) -> Result<(), AbortError> {
         let (key, mask) = self.locate(name);
-        let row = ImportRecord { at_ms: entry.at_ms, id: apply_mask(&entry.id, mask).to_vec(), suspended: entry.suspended };
+        let row =
+            ImportRecord { at_ms: entry.at_ms, id: apply_mask(&entry.id, mask).to_vec(), suspended: entry.suspended };
         // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<Imports>(key, row)?;
         Ok(())

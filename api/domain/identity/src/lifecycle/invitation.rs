@@ -1,6 +1,9 @@
 //! The stored record of an invitation, which asks one email address to join the realm and some of its groups.
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, Revision, StoredRecord, Table, TableId, Timestamp, UniqueIndex, View};
+use raft_store_core::{
+    AbortError, ClusterLevel, Index, IndexId, Read, Revision, StoredRecord, Table, TableId, Timestamp, UniqueIndex,
+    View,
+};
 
 use crate::ids::{GroupId, InvitationId, MessageId, RealmId, UserId};
 use crate::opaque::TokenHash;
@@ -130,12 +133,17 @@ impl UniqueIndex for InvitationByToken {}
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_by_token(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Option<StoredRecord<Invitations>>, AbortError> {
+pub fn find_by_token(
+    read: &impl Read,
+    realm: &RealmId,
+    token: &TokenHash,
+) -> Result<Option<StoredRecord<Invitations>>, AbortError> {
     if read.level() < Invitations::SINCE {
         return Ok(None);
     }
     let Some(found) = read.find::<InvitationByToken>(&(realm.clone(), *token))? else { return Ok(None) };
-    let is_valid = read.now().0 < found.row.link_ends_ms && restore::is_revision_retained(read, Revision(found.row.born_revision))?;
+    let is_valid = read.now().0 < found.row.link_ends_ms
+        && restore::is_revision_retained(read, Revision(found.row.born_revision))?;
     Ok(is_valid.then_some(found))
 }
 
@@ -143,7 +151,11 @@ pub fn find_by_token(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Re
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, id: InvitationId) -> Result<Option<StoredRecord<Invitations>>, AbortError> {
+pub fn get(
+    read: &impl Read,
+    realm: &RealmId,
+    id: InvitationId,
+) -> Result<Option<StoredRecord<Invitations>>, AbortError> {
     if read.level() < Invitations::SINCE { Ok(None) } else { read.get::<Invitations>(&(realm.clone(), id)) }
 }
 

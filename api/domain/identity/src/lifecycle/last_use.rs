@@ -1,7 +1,9 @@
 //! The timestamps from which lifecycles are measured: a user's last activity, and the time since which a realm tracks
 //! it.
 
-use raft_store_core::{AbortError, BlindWriteTable, Key, KeyReader, KeyWriter, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{
+    AbortError, BlindWriteTable, ClusterLevel, Key, KeyReader, KeyWriter, Read, Table, TableId, Timestamp, Tx,
+};
 
 use crate::ids::{RealmId, UserId};
 use crate::realm::Settings;
@@ -116,7 +118,12 @@ pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, _: usize) ->
 
 /// Records the time for each lifecycle setting that this change enables, so that earlier times are not held against any
 /// user.
-pub(crate) fn record_enabled_settings(tx: &mut Tx<'_>, realm: &RealmId, old: &Settings, new: &Settings) -> Result<(), AbortError> {
+pub(crate) fn record_enabled_settings(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    old: &Settings,
+    new: &Settings,
+) -> Result<(), AbortError> {
     for (key, before, after) in [
         (TimestampKey::GraceEnabled, old.end_grace_days, new.end_grace_days),
         (TimestampKey::AccountExpiryEnabled, old.unused_account_days, new.unused_account_days),

@@ -140,7 +140,10 @@ impl RowEncoder {
         for email in row.emails.iter().filter(|email| !first.is_some_and(|first| std::ptr::eq(first, *email))) {
             out.push_text(ListField::Email, &email.value);
         }
-        out.push_bytes(ListField::Active, if row.status == UserStatus::Active.to_stored() { ACTIVE } else { SUSPENDED });
+        out.push_bytes(
+            ListField::Active,
+            if row.status == UserStatus::Active.to_stored() { ACTIVE } else { SUSPENDED },
+        );
         out.push_timestamps(row.created_ms, row.modified_ms);
         if row.end_time_ms != 0 {
             out.push_bytes(ListField::EndTime, &encode_timestamp(row.end_time_ms.min(LATEST_MS)));
@@ -148,7 +151,8 @@ impl RowEncoder {
         for certificate in &row.certificates {
             out.push_text(ListField::CertificateSubject, &certificate.subject);
         }
-        for (is_granted, authority) in [(row.administrator, Authority::Administrator), (row.reader, Authority::Reader)] {
+        for (is_granted, authority) in [(row.administrator, Authority::Administrator), (row.reader, Authority::Reader)]
+        {
             if is_granted {
                 out.push_bytes(ListField::Authority, &[authority as u8]);
             }

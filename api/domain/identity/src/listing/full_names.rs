@@ -84,7 +84,12 @@ impl GroupNameIndex {
 }
 
 /// Returns the folded full name of a group that is at most `depth` levels deep, counting itself.
-fn resolve_full_name(groups: &ResourceList, id: ResourceId, depth: usize, cache: &mut BTreeMap<ResourceId, String>) -> Option<String> {
+fn resolve_full_name(
+    groups: &ResourceList,
+    id: ResourceId,
+    depth: usize,
+    cache: &mut BTreeMap<ResourceId, String>,
+) -> Option<String> {
     if let Some(name) = cache.get(&id) {
         return Some(name.clone());
     }

@@ -12,7 +12,7 @@ use super::users::{MAX_COUNTED, PageCursor, UserListQuery};
 use super::*;
 use crate::ids::UserId;
 use crate::testing::vo;
-use crate::user::{Authority, Email, Label, NameParts, UserStatus, User, Users};
+use crate::user::{Authority, Email, Label, NameParts, User, UserStatus, Users};
 
 const GIVEN: [&str; 6] = ["Anna", "Anna Maria", "Zoë", "", "Ben", "Mirabella"];
 const FAMILY: [&str; 7] = ["Miller", "Müller", "", "Annan", "Li", "de la Cruz", "Straße"];
@@ -32,7 +32,11 @@ fn user(number: u16, name: u16) -> User {
     User {
         user_name: format!("user{}-{number}", name % 40),
         status: if name.is_multiple_of(11) { UserStatus::Suspended } else { UserStatus::Active }.to_stored(),
-        name: Some(NameParts { given: GIVEN[name % 6].into(), family: FAMILY[name % 7].into(), ..NameParts::default() }),
+        name: Some(NameParts {
+            given: GIVEN[name % 6].into(),
+            family: FAMILY[name % 7].into(),
+            ..NameParts::default()
+        }),
         emails: (0..name % 3).map(|at| Email { value: format!("{at}{name}@x.example"), ..Email::default() }).collect(),
         labels: SITES[..name % 3].iter().map(|site| label("x.example", &format!("site{}", site.len()), site)).collect(),
         reader: name.is_multiple_of(50),
@@ -53,7 +57,10 @@ fn full_name(user: &User) -> String {
 /// Returns whether a name or an email address contains the text.
 fn matches_text(user: &User, text: &str) -> bool {
     let addresses = user.emails.iter().map(|email| &email.value);
-    [&full_name(user), &user.user_name].into_iter().chain(addresses).any(|value| fold_text(value).contains(&fold_text(text)))
+    [&full_name(user), &user.user_name]
+        .into_iter()
+        .chain(addresses)
+        .any(|value| fold_text(value).contains(&fold_text(text)))
 }
 
 /// Computes the expected page of matches in a sort order.
@@ -96,7 +103,10 @@ fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCa
                 let begins = |id: &ResourceId| UserId(*id).to_string().starts_with(text);
                 let is_match = |id: &ResourceId, user: &User| matches_text(user, text) || begins(id);
                 let expected = expected_page(users, is_match, |user| key(by, user), descending, positions.clone());
-                let found = lists.search_users(&UserSearch { text, sort_by: by, descending, summary_only: false }, positions.clone());
+                let found = lists.search_users(
+                    &UserSearch { text, sort_by: by, descending, summary_only: false },
+                    positions.clone(),
+                );
                 prop_assert_eq!(found, expected, "{:?} {:?} {}", text, by, descending);
             }
         }
@@ -110,7 +120,13 @@ fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCa
         prop_assert_eq!(lists.search_users_excluding(&some, text, positions.clone()), others);
     }
     let by_name = |is_match: &dyn Fn(&User) -> bool| {
-        expected_page(users, |_, user| is_match(user), |user| key(SearchOrder::UserName, user), false, positions.clone())
+        expected_page(
+            users,
+            |_, user| is_match(user),
+            |user| key(SearchOrder::UserName, user),
+            false,
+            positions.clone(),
+        )
     };
     for value in [None, Some("CNAF"), Some("nowhere")] {
         let has = |user: &User| {
@@ -132,10 +148,12 @@ fn check_pages(lists: &RealmLists, users: &UserMap) -> Result<(), TestCaseError>
             active.is_none_or(|active| active == is_active) && text.split(' ').all(|word| matches_text(user, word))
         };
         let expected = expected_page(users, is_match, |user| key(SearchOrder::UserName, user), false, 0..14);
-        let query = UserListQuery { terms: UserListQuery::parse_terms(text), active, page_size: 7, ..UserListQuery::default() };
+        let query =
+            UserListQuery { terms: UserListQuery::parse_terms(text), active, page_size: 7, ..UserListQuery::default() };
         let first = query.fetch_page(&lists.users);
         let after = first.next.as_ref().and_then(|next| PageCursor::parse(query.sort_by, false, next));
-        let second = after.map(|after| UserListQuery { after: Some(after), ..query.clone() }.fetch_page(&lists.users).ids);
+        let second =
+            after.map(|after| UserListQuery { after: Some(after), ..query.clone() }.fetch_page(&lists.users).ids);
         prop_assert_eq!([first.ids, second.unwrap_or_default()].concat(), expected.ids, "{:?}", query);
         let counted = Some(expected.total).filter(|total| text.is_empty() || *total <= MAX_COUNTED);
         prop_assert_eq!(first.total, counted, "{:?}", query);

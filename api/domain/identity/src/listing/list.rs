@@ -6,13 +6,13 @@ use std::sync::{Arc, OnceLock};
 
 use super::fields::{ACTIVE, ListField, RowFields};
 use super::full_names::GroupNameIndex;
-use super::sorted_view::SortedView;
-use super::sort_index::{SortFields, SortKey, SortIndex};
-use super::search_cache::{CachedSearch, SearchCache};
 use super::rows::{ChunkView, RowStore};
+use super::search_cache::{CachedSearch, SearchCache};
 use super::signature::SearchHints;
 use super::slots::{ChunkBitSet, RowSelection, Slot, split_slot};
-use super::{RowChanges, ResourceId};
+use super::sort_index::{SortFields, SortIndex, SortKey};
+use super::sorted_view::SortedView;
+use super::{ResourceId, RowChanges};
 
 /// The number of rows that a search must scan for its result to be cached. Scanning that many takes about 100 µs.
 const MIN_ROWS_TO_CACHE: usize = 1000;
@@ -220,7 +220,9 @@ impl ResourceList {
                 order.changes_position(old, change.new.map(RowFields))
             };
             let moved_flags: Vec<bool> = changes.iter().map(is_moved).collect();
-            for slot in changes.iter().zip(&moved_flags).filter(|(_, moved)| **moved).filter_map(|(change, _)| change.slot) {
+            for slot in
+                changes.iter().zip(&moved_flags).filter(|(_, moved)| **moved).filter_map(|(change, _)| change.slot)
+            {
                 order.remove(&self.rows, slot);
             }
             moved.push(moved_flags);
@@ -237,7 +239,9 @@ impl ResourceList {
             }
         }
         for (order, moved_flags) in iter::once(&mut self.by_id).chain(&mut self.orders).zip(moved) {
-            for slot in changes.iter().zip(moved_flags).filter(|(_, moved)| *moved).filter_map(|(change, _)| change.slot) {
+            for slot in
+                changes.iter().zip(moved_flags).filter(|(_, moved)| *moved).filter_map(|(change, _)| change.slot)
+            {
                 order.insert(&self.rows, slot);
             }
         }

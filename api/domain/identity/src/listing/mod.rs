@@ -6,18 +6,18 @@
 //! are therefore never older or newer than the rest of the response.
 
 mod fields;
-mod sync;
 mod full_names;
-mod sorted_view;
 mod list;
-mod sort_index;
-pub mod users;
-mod search_cache;
 mod rows;
 mod search;
+mod search_cache;
 mod signature;
 mod slots;
+mod sort_index;
+mod sorted_view;
+mod sync;
 mod tree;
+pub mod users;
 
 #[cfg(test)]
 mod large_search_test;
@@ -28,12 +28,12 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-pub use fields::{ListField, RowFields, fold_text, encode_timestamp};
-pub use sync::ListCache;
-pub use sorted_view::SortedView;
+pub use fields::{ListField, RowFields, encode_timestamp, fold_text};
 pub use list::{ResourceList, RowFilter};
-pub use search::{SearchResults, UserSearch, SearchOrder};
+pub use search::{SearchOrder, SearchResults, UserSearch};
 pub use slots::RowSelection;
+pub use sorted_view::SortedView;
+pub use sync::ListCache;
 
 /// The UUID of a user or group, as bytes.
 pub type ResourceId = [u8; 16];
@@ -41,8 +41,14 @@ pub type ResourceId = [u8; 16];
 type RowChanges = BTreeMap<ResourceId, Option<Vec<u8>>>;
 
 /// The fields that a filter can look up through their sort order. Each resource has at most one value for each.
-pub const RANGE_FILTER_FIELDS: [ListField; 6] =
-    [ListField::UserName, ListField::DisplayName, ListField::FamilyName, ListField::Active, ListField::Created, ListField::Modified];
+pub const RANGE_FILTER_FIELDS: [ListField; 6] = [
+    ListField::UserName,
+    ListField::DisplayName,
+    ListField::FamilyName,
+    ListField::Active,
+    ListField::Created,
+    ListField::Modified,
+];
 
 /// The lists of one realm at one revision.
 #[derive(Clone, Debug, Default)]

@@ -4,12 +4,12 @@ use std::ops::Range;
 
 use memchr::memmem::Finder;
 
-use super::fields::{ListField, RowFields, fold_text, encode_label};
+use super::fields::{ListField, RowFields, encode_label, fold_text};
 use super::full_names;
-use super::sorted_view::SortedView;
 use super::list::{ResourceList, RowFilter};
 use super::slots::RowSelection;
-use super::{ResourceId, RealmLists};
+use super::sorted_view::SortedView;
+use super::{RealmLists, ResourceId};
 use crate::ids::UserId;
 use crate::user::Authority;
 
@@ -92,7 +92,9 @@ impl TextMatcher {
                 ListField::FamilyName => family = value,
                 ListField::GivenName => given = value,
                 ListField::CertificateSubject if searched != SearchedFields::EmailsAndCertificates => continue,
-                ListField::Email if searched == SearchedFields::PrimaryEmail && row.first(field) != Some(value) => continue,
+                ListField::Email if searched == SearchedFields::PrimaryEmail && row.first(field) != Some(value) => {
+                    continue;
+                }
                 ListField::UserName | ListField::Email | ListField::CertificateSubject => {}
                 _ => continue,
             }
@@ -143,7 +145,8 @@ impl TextMatcher {
 fn select_by_label(list: &ResourceList, prefix: &str, name: &str, value: Option<&str>) -> RowSelection {
     let expected = encode_label(prefix, name, value.unwrap_or_default());
     let predicate = |row: RowFields<'_>| {
-        row.values(ListField::Label).any(|one| if value.is_some() { one == expected } else { one.starts_with(&expected) })
+        row.values(ListField::Label)
+            .any(|one| if value.is_some() { one == expected } else { one.starts_with(&expected) })
     };
     let name = [if value.is_some() { "label " } else { "labels " }.as_bytes(), &expected].concat();
     list.select(&name, &RowFilter::new(&predicate).with_exact_value(ListField::Label, &expected))
@@ -169,7 +172,13 @@ impl RealmLists {
     /// Returns the users with this label, sorted by user name. If `value` is `None`, any value matches. Prefix, name
     /// and value are compared exactly.
     #[must_use]
-    pub fn users_with_label(&self, prefix: &str, name: &str, value: Option<&str>, positions: Range<usize>) -> SearchResults {
+    pub fn users_with_label(
+        &self,
+        prefix: &str,
+        name: &str,
+        value: Option<&str>,
+        positions: Range<usize>,
+    ) -> SearchResults {
         self.page_by_user_name(&select_by_label(&self.users, prefix, name, value), positions)
     }
 
@@ -227,13 +236,21 @@ impl RealmLists {
     /// Returns the groups with this label, sorted by full name. If `value` is `None`, any value matches. Prefix, name
     /// and value are compared exactly.
     #[must_use]
-    pub fn groups_with_label(&self, prefix: &str, name: &str, value: Option<&str>, positions: Range<usize>) -> SearchResults {
+    pub fn groups_with_label(
+        &self,
+        prefix: &str,
+        name: &str,
+        value: Option<&str>,
+        positions: Range<usize>,
+    ) -> SearchResults {
         self.page_by_full_name(&select_by_label(&self.groups, prefix, name, value), positions)
     }
 
     fn page_by_user_name(&self, found: &RowSelection, positions: Range<usize>) -> SearchResults {
         let order = self.users.sorted_by(ListField::UserName);
-        order.map_or_else(SearchResults::default, |order| SearchResults::from_view(&order.restrict_to(found), false, positions))
+        order.map_or_else(SearchResults::default, |order| {
+            SearchResults::from_view(&order.restrict_to(found), false, positions)
+        })
     }
 
     fn page_by_full_name(&self, found: &RowSelection, positions: Range<usize>) -> SearchResults {

@@ -9,7 +9,7 @@ use crate::access::ReadAccess;
 use crate::group::{Group, Groups, full_name};
 use crate::ids::{GroupId, UserId};
 use crate::testing::{START, vo};
-use crate::user::{Authority, Certificate, Email, Label, NameParts, UserStatus, User, Users};
+use crate::user::{Authority, Certificate, Email, Label, NameParts, User, UserStatus, Users};
 
 const ALL: Range<usize> = 0..usize::MAX;
 const NO_MATCHES: [u8; 0] = [];
@@ -139,7 +139,11 @@ fn users_are_found_by_label_authority_or_within_a_group() {
     let ids = [0x2b, 0x77, 0x1a, 0x2b].map(|id| [id; 16]);
     assert_eq!(lists.search_users_among(&ids, "", ALL), SearchResults { total: 2, ids: vec![[0x1a; 16], [0x2b; 16]] });
     assert_eq!(id_bytes(&lists.search_users_among(&ids, "MIR", ALL)), [0x1a]);
-    assert_eq!(id_bytes(&lists.search_users_among(&ids, "anna miller", ALL)), NO_MATCHES, "this is in a certificate alone");
+    assert_eq!(
+        id_bytes(&lists.search_users_among(&ids, "anna miller", ALL)),
+        NO_MATCHES,
+        "this is in a certificate alone"
+    );
     assert_eq!(lists.search_users_among(&ids, "", 1..2), SearchResults { total: 2, ids: vec![[0x2b; 16]] });
     assert_eq!(id_bytes(&lists.search_users_excluding(&ids, "", ALL)), [0x3c]);
     assert_eq!(id_bytes(&lists.search_users_excluding(&[], "ann", ALL)), [0x3c, 0x2b]);
@@ -284,7 +288,11 @@ fn summary_search_matches_no_secondary_email_or_certificate() {
                 ..users::UserListQuery::default()
             };
             let expected = usize::from(!(is_hidden && summary_only));
-            assert_eq!([lists.search_users(&search, ALL).total, query.count_matches(&lists.users)], [expected; 2], "{text}");
+            assert_eq!(
+                [lists.search_users(&search, ALL).total, query.count_matches(&lists.users)],
+                [expected; 2],
+                "{text}"
+            );
         }
     }
 }

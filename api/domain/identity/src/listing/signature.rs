@@ -93,7 +93,11 @@ fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
         match field {
             ListField::FamilyName => family = value,
             ListField::GivenName => given = value,
-            ListField::UserName | ListField::DisplayName | ListField::FormattedName | ListField::Email | ListField::CertificateSubject => {}
+            ListField::UserName
+            | ListField::DisplayName
+            | ListField::FormattedName
+            | ListField::Email
+            | ListField::CertificateSubject => {}
             ListField::Label | ListField::Authority => {
                 value_buckets(field, value).for_each(&mut f);
                 if let Some(end) = memchr::memrchr(0, value) {
@@ -101,7 +105,12 @@ fn for_each_bucket(row: RowFields<'_>, mut f: impl FnMut(usize)) {
                 }
                 continue;
             }
-            ListField::Active | ListField::Created | ListField::Modified | ListField::EndTime | ListField::LeafName | ListField::Parent => {
+            ListField::Active
+            | ListField::Created
+            | ListField::Modified
+            | ListField::EndTime
+            | ListField::LeafName
+            | ListField::Parent => {
                 continue;
             }
         }

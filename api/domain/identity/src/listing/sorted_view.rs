@@ -4,9 +4,9 @@ use std::ops::Range;
 
 use super::ResourceId;
 use super::fields::RowFields;
-use super::sort_index::{SortKey, SortIndex};
 use super::rows::RowStore;
 use super::slots::{RowSelection, Slot};
+use super::sort_index::{SortIndex, SortKey};
 
 /// A selection of less than one row in this many is sorted directly. For a larger one it is faster to scan the whole
 /// sort index.

@@ -7,7 +7,7 @@ use raft_store_core::{AbortError, Key, Read, Revision, StoredRecord, Table, View
 use super::fields::{ListField, RowEncoder};
 use super::list::ResourceList;
 use super::sort_index::SortFields;
-use super::{RowChanges, ResourceId, RealmLists};
+use super::{RealmLists, ResourceId, RowChanges};
 use crate::access::ReadAccess;
 use crate::group::Groups;
 use crate::ids::RealmId;
@@ -49,7 +49,8 @@ impl ListedTable for Users {
 }
 
 impl ListedTable for Groups {
-    const SORT_ORDERS: &'static [SortFields] = &[&[ListField::DisplayName], &[ListField::Created], &[ListField::Modified]];
+    const SORT_ORDERS: &'static [SortFields] =
+        &[&[ListField::DisplayName], &[ListField::Created], &[ListField::Modified]];
     fn split_key((realm, id): &Self::Key) -> (&RealmId, ResourceId) {
         (realm, id.0)
     }

@@ -7,7 +7,7 @@ use crate::access::ReadAccess;
 use crate::group::Groups;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::testing::{START, vo};
-use crate::user::{Email, NameParts, UserStatus, User, Users};
+use crate::user::{Email, NameParts, User, UserStatus, Users};
 
 /// A write of the user with this number or, if `name` is `None`, a deletion of the record.
 #[derive(Clone, Debug)]
@@ -65,8 +65,9 @@ fn sync_until_complete(store: &MemoryStore, lists: &mut ListCache, step: usize) 
 type DecodedRow = (ResourceId, Vec<(ListField, Vec<u8>)>);
 
 fn rows(list: &ResourceList) -> Vec<DecodedRow> {
-    let row =
-        |(id, fields): (ResourceId, RowFields<'_>)| (id, fields.entries().map(|(field, value)| (field, value.to_vec())).collect());
+    let row = |(id, fields): (ResourceId, RowFields<'_>)| {
+        (id, fields.entries().map(|(field, value)| (field, value.to_vec())).collect())
+    };
     list.by_id().rows(0..list.len()).map(row).collect()
 }
 
@@ -75,7 +76,8 @@ fn check(store: &MemoryStore, synced: &ListCache) {
     let mut fresh = ListCache::default();
     sync_until_complete(store, &mut fresh, 1000);
     for realm in [vo(), other_realm()] {
-        let lists = |all: &ListCache| store.with_view(|view| Ok(all.for_realm(ReadAccess::new(view, &realm)))).unwrap().users;
+        let lists =
+            |all: &ListCache| store.with_view(|view| Ok(all.for_realm(ReadAccess::new(view, &realm)))).unwrap().users;
         let (list, fresh) = (lists(synced), lists(&fresh));
         let rows = rows(&list);
         assert_eq!(rows, self::rows(&fresh));

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use super::full_names::{GroupNameIndex, folded_full_name};
 use super::search::SearchResults;
-use super::{ResourceId, RealmLists};
+use super::{RealmLists, ResourceId};
 
 /// The character that follows `/`. Appended to a group's name, it gives the upper bound of its descendants' names.
 const AFTER_SLASH: &[u8] = b"0";
@@ -68,9 +68,15 @@ impl RealmLists {
         let matching = |text| self.search_groups(text, 0..usize::MAX).ids.into_iter().collect::<BTreeSet<ResourceId>>();
         let matching = (!text.is_empty()).then(|| matching(text));
         let id = |position| names.slot(position).and_then(|slot| self.groups.id(slot));
-        let found = in_subtrees.into_iter().filter_map(id).filter(|id| matching.as_ref().is_none_or(|matching| matching.contains(id)));
+        let found = in_subtrees
+            .into_iter()
+            .filter_map(id)
+            .filter(|id| matching.as_ref().is_none_or(|matching| matching.contains(id)));
         let found: Vec<ResourceId> = found.collect();
-        SearchResults { total: found.len(), ids: found.into_iter().skip(positions.start).take(positions.len()).collect() }
+        SearchResults {
+            total: found.len(),
+            ids: found.into_iter().skip(positions.start).take(positions.len()).collect(),
+        }
     }
 
     /// Counts the groups at these positions in the order of full names, and returns one page of them.

@@ -8,10 +8,10 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 
 use super::ResourceId;
-use super::fields::{ListField, RowFields, fold_text, encode_timestamp};
-use super::sorted_view::SortedView;
+use super::fields::{ListField, RowFields, encode_timestamp, fold_text};
 use super::list::{ResourceList, RowFilter};
 use super::slots::RowSelection;
+use super::sorted_view::SortedView;
 use crate::user::Authority;
 
 /// The maximum number of matches that a page's search counts. It stops at the next one, so that searching for a letter
@@ -112,7 +112,9 @@ impl UserListQuery {
             fields.first(ListField::EndTime).is_some_and(|end| *end >= range.start[..] && *end < range.end[..])
         };
         self.active.is_none_or(|active| active == fields.is_active())
-            && self.authority.is_none_or(|required| fields.values(ListField::Authority).any(|held| held == [required as u8]))
+            && self
+                .authority
+                .is_none_or(|required| fields.values(ListField::Authority).any(|held| held == [required as u8]))
             && self.end_time_range.as_ref().is_none_or(ends)
             && self.terms.iter().all(matched)
     }
@@ -122,16 +124,22 @@ impl UserListQuery {
     pub fn fetch_page(&self, users: &ResourceList) -> UserListPage {
         let few = self.select_if_small(users);
         let total = few.as_ref().map(RowSelection::len).or_else(|| self.indexed_total(users));
-        let Some(order) = users.sorted_by(self.sort_by) else { return UserListPage { total, ..UserListPage::default() } };
+        let Some(order) = users.sorted_by(self.sort_by) else {
+            return UserListPage { total, ..UserListPage::default() };
+        };
         let predicate = |fields: RowFields<'_>| self.matches(fields);
         let (order, filter) = match &few {
             Some(few) => (order.restrict_to(few), RowFilter::new(&|_| true)),
             None => (order, self.build_filter(&predicate)),
         };
-        let mut ids = users.find_first(&filter, &order, self.position_range(&order), (self.page_size + 1, self.is_reverse));
+        let mut ids =
+            users.find_first(&filter, &order, self.position_range(&order), (self.page_size + 1, self.is_reverse));
         let is_last = ids.len() <= self.page_size;
         ids.truncate(self.page_size);
-        let next = ids.last().filter(|_| !is_last).map(|last| PageCursor::after_user(users, self.sort_by, *last).encode(self.sort_by));
+        let next = ids
+            .last()
+            .filter(|_| !is_last)
+            .map(|last| PageCursor::after_user(users, self.sort_by, *last).encode(self.sort_by));
         UserListPage { ids, next, total }
     }
 
@@ -194,7 +202,8 @@ impl UserListQuery {
         if let Some(ids) = self.only_ids.clone().or_else(|| self.find_contiguous(users, limit)) {
             return Some(users.select_ids(ids.iter().filter(|id| users.get(id).is_some_and(predicate))));
         }
-        let Self { search_certificates: certificates, summary_only, active, authority, end_time_range: ends, .. } = self;
+        let Self { search_certificates: certificates, summary_only, active, authority, end_time_range: ends, .. } =
+            self;
         let name =
             format!("listed {certificates} {summary_only} {active:?} {authority:?} {ends:?} {}", self.terms.join("\0"));
         users.select_at_most(name.as_bytes(), &self.build_filter(&predicate), limit)

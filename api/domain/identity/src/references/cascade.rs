@@ -5,11 +5,11 @@ use serde_json::{Value, json};
 
 use super::declarations::OnDelete;
 use super::find::list_referrers;
-use super::reference::{Reference, ReferrerKind as Kind, ReferenceTarget};
-use crate::access::{WriteAccess, Caller};
+use super::reference::{Reference, ReferenceTarget, ReferrerKind as Kind};
+use crate::access::{Caller, WriteAccess};
 use crate::exchange::policy::ExchangePolicyId;
 use crate::identity_source::IdentitySources;
-use crate::ids::{SourceId, RealmId};
+use crate::ids::{RealmId, SourceId};
 use crate::organisation::{OrganisationBySource, Organisations};
 use crate::policy::PolicyId;
 use crate::policy_set::{BINDINGS_SINCE, GroupNameMarker, PolicySets};
@@ -27,7 +27,12 @@ pub(super) fn invalidate_compiled_policies(tx: &mut Tx<'_>, realm: &RealmId, cli
     Ok(())
 }
 
-fn remove_reference(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference, caller: &Caller) -> Result<(), AbortError> {
+fn remove_reference(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    reference: &Reference,
+    caller: &Caller,
+) -> Result<(), AbortError> {
     let (name, allowed) = (&reference.name, WriteAccess::from_verified_secret(realm, caller));
     let number = || name.parse().map_err(|_| AbortError::corrupt("id of a policy"));
     // No write here adds a key to a unique index, so none fails with `Taken`.
@@ -50,7 +55,8 @@ fn remove_reference(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference, cal
             allowed.record_event(tx, "organisation.set", &stored.key.1.to_string(), json!({ "identity_manager": "" }))
         }
         (Kind::IdentitySource, ReferenceTarget::IdentitySource(_)) => {
-            let Some(mut stored) = SourceId::parse(name).map_or(Ok(None), |id| identity_source::get(tx, realm, &id))? else {
+            let Some(mut stored) = SourceId::parse(name).map_or(Ok(None), |id| identity_source::get(tx, realm, &id))?
+            else {
                 return Ok(());
             };
             stored.row.settings.remove(&reference.field);
@@ -69,11 +75,18 @@ fn remove_reference(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference, cal
 ///
 /// # Errors
 /// When storage fails.
-pub fn remove_references(tx: &mut Tx<'_>, realm: &RealmId, target: &ReferenceTarget, caller: &Caller) -> Result<(), AbortError> {
+pub fn remove_references(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    target: &ReferenceTarget,
+    caller: &Caller,
+) -> Result<(), AbortError> {
     if matches!(target, ReferenceTarget::Group(_)) && tx.level() >= BINDINGS_SINCE {
         tx.touch::<GroupNameMarker>(realm);
     }
-    for reference in list_referrers(tx, realm, target)?.iter().filter(|reference| reference.on_delete() != OnDelete::Keep) {
+    for reference in
+        list_referrers(tx, realm, target)?.iter().filter(|reference| reference.on_delete() != OnDelete::Keep)
+    {
         remove_reference(tx, realm, reference, &caller.elevated())?;
     }
     Ok(())

@@ -35,7 +35,11 @@ use TargetKind::{Client, Group, IdentitySource, Role, Scope, User};
 
 /// The declared effects, except for references to users, which are declared with each table in `tables.rs`.
 const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
-    (Group, Restrict, &[t::GROUPS, t::REALMS, t::IDENTITY_SOURCES, t::POLICY_VERSIONS, t::POLICY_FILES, t::SUBSCRIPTIONS]),
+    (
+        Group,
+        Restrict,
+        &[t::GROUPS, t::REALMS, t::IDENTITY_SOURCES, t::POLICY_VERSIONS, t::POLICY_FILES, t::SUBSCRIPTIONS],
+    ),
     (Group, Restrict, &[t::VOS, t::VO_SIGNERS]),
     // A scope policy that denies prevents the deletion instead: see `Reference::on_delete`.
     (Group, Cascade, &[t::SCOPE_POLICIES, t::GROUP_MANAGERS, t::GRANTED_ROLES, t::ROLE_ASSIGNMENTS, t::ORGANISATIONS]),

@@ -4,17 +4,17 @@ use raft_store_core::{AbortError, ClusterLevel, Read, Table as _, View};
 use woad_settings::identity_source::{GROUP_PARENT, MOVE_FROM};
 
 use super::declarations::{OnDelete, TargetKind};
-use super::reference::{Reference, ReferrerKind as Kind, Referrers, ReferenceTarget};
+use super::reference::{Reference, ReferenceTarget, ReferrerKind as Kind, Referrers};
 use super::settings::{resolve_group, visit_realm, visit_source};
 use crate::app_role::{AssignmentsOfGroups, CatalogueCache, RoleCatalogues, RoleName, effective};
 use crate::client::{Clients, ClientsWithRoleAudience};
 use crate::exchange::policy::ClientSelector;
-use crate::ids::{ClientId, GroupId, SourceId, RealmId, UserId};
+use crate::ids::{ClientId, GroupId, RealmId, SourceId, UserId};
 use crate::organisation::{OrganisationBySource, Organisations};
 use crate::policy::{PolicyRule, UserSelector};
 use crate::policy_set::{POLICY_EXTENSION, PolicyFiles, PolicySets};
-use crate::subscription::{Subscriptions, SubscriptionsOfRealm};
 use crate::role::RoleHolder;
+use crate::subscription::{Subscriptions, SubscriptionsOfRealm};
 use crate::token::pairwise;
 use crate::{exchange, group, identity_source, organisation, policy, policy_set, realm, user, voms};
 
@@ -23,7 +23,12 @@ type ReferencesResult = Result<Vec<Reference>, AbortError>;
 fn find_in_settings(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let target = |entry: &str| {
         let id = GroupId::parse(entry).ok().map(|id| group::get(read.unguarded(), realm, id)).transpose()?.flatten();
-        Ok::<_, AbortError>(id.map_or_else(|| ReferenceTarget::GroupName(entry.to_owned()), |group| ReferenceTarget::Group(group.key.1)))
+        Ok::<_, AbortError>(
+            id.map_or_else(
+                || ReferenceTarget::GroupName(entry.to_owned()),
+                |group| ReferenceTarget::Group(group.key.1),
+            ),
+        )
     };
     let mut references = Vec::new();
     if let Some(mut stored) = realm::get(read, realm)? {
@@ -79,8 +84,13 @@ fn find_in_subscriptions(read: &impl Read, realm: &RealmId) -> ReferencesResult 
     let mut references = Vec::new();
     if read.level() >= Subscriptions::SINCE {
         for stored in read.all::<SubscriptionsOfRealm>(realm)? {
-            let groups =
-                stored.row.groups.into_iter().filter_map(|id| id.try_into().ok()).map(GroupId).map(ReferenceTarget::Group);
+            let groups = stored
+                .row
+                .groups
+                .into_iter()
+                .filter_map(|id| id.try_into().ok())
+                .map(GroupId)
+                .map(ReferenceTarget::Group);
             let client = Some(stored.row.application).filter(|id| !id.is_empty()).map(ReferenceTarget::Client);
             references.extend(
                 groups.chain(client).map(|target| Reference::new(Kind::Subscription, &stored.key.1, "", target)),
@@ -95,9 +105,11 @@ fn find_in_cedar_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult
     for version in policy_set::current_versions(read, realm)? {
         let (client, files) = (&version.key.1, policy_set::load_bindings(read.unguarded(), &version)?);
         for (file, bindings) in files.iter().filter(|(file, _)| file.ends_with(POLICY_EXTENSION)) {
-            let group =
-                |name: &String| bindings.group(name).map_or_else(|| ReferenceTarget::GroupName(name.clone()), ReferenceTarget::Group);
-            let roles = bindings.roles.iter().map(|role| ReferenceTarget::Role(RoleName::from_stored(client.as_str(), role)));
+            let group = |name: &String| {
+                bindings.group(name).map_or_else(|| ReferenceTarget::GroupName(name.clone()), ReferenceTarget::Group)
+            };
+            let roles =
+                bindings.roles.iter().map(|role| ReferenceTarget::Role(RoleName::from_stored(client.as_str(), role)));
             let targets = bindings.groups.keys().map(group).chain(roles);
             references.extend(targets.map(|target| Reference::new(Kind::CedarPolicies, client, file, target)));
         }
@@ -108,14 +120,18 @@ fn find_in_cedar_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult
 /// Finds the references of VOs. A VO's name is the name of its root group, and part of every FQAN.
 fn find_in_vos(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let realm_vos = voms::list(read)?.into_iter().filter(|vo| vo.key.0 == *realm);
-    Ok(realm_vos.map(|vo| Reference::new(Kind::Vo, &vo.key.1, "", ReferenceTarget::GroupName(vo.key.1.to_string()))).collect())
+    Ok(realm_vos
+        .map(|vo| Reference::new(Kind::Vo, &vo.key.1, "", ReferenceTarget::GroupName(vo.key.1.to_string())))
+        .collect())
 }
 
 /// Finds all references to one kind of target from the referrers that have no index by target. Their number is limited.
 pub(super) fn find_by_kind(read: &impl Read, realm: &RealmId, kind: TargetKind) -> ReferencesResult {
     let readers: &[fn(&_, &RealmId) -> ReferencesResult] = match kind {
         TargetKind::User => &[find_in_scope_policies],
-        TargetKind::Group => &[find_in_settings, find_in_scope_policies, find_in_subscriptions, find_in_cedar_policies, find_in_vos],
+        TargetKind::Group => {
+            &[find_in_settings, find_in_scope_policies, find_in_subscriptions, find_in_cedar_policies, find_in_vos]
+        }
         TargetKind::Client => &[find_in_exchange_policies, find_in_subscriptions],
         TargetKind::Role => &[find_in_cedar_policies],
         TargetKind::Scope => &[find_in_scope_policies, find_in_exchange_policies],
@@ -137,7 +153,8 @@ fn find_files_with_user(view: &View<'_>, realm: &RealmId, user: UserId) -> Resul
         let subject = pairwise::to_subject(view, realm, &client.row.pairwise_sector, user)?.to_string();
         for (name, written) in version.row.files {
             let file = view.get::<PolicyFiles>(&(realm.clone(), client.key.1.clone(), name.clone(), written))?;
-            references.extend(file.filter(|file| file.row.text.contains(&subject)).map(|_| (client.key.1.clone(), name)));
+            references
+                .extend(file.filter(|file| file.row.text.contains(&subject)).map(|_| (client.key.1.clone(), name)));
         }
     }
     Ok(references)
@@ -215,7 +232,9 @@ impl Reference {
     pub(super) fn resolve_target_group(&self, view: &View<'_>, realm: &RealmId) -> Result<Option<GroupId>, AbortError> {
         match (&self.target, self.kind) {
             (ReferenceTarget::Group(id), _) => Ok(Some(*id)),
-            (ReferenceTarget::GroupName(name), Kind::CedarPolicies | Kind::Vo) => policy_set::find_exact_group(view, realm, name),
+            (ReferenceTarget::GroupName(name), Kind::CedarPolicies | Kind::Vo) => {
+                policy_set::find_exact_group(view, realm, name)
+            }
             (ReferenceTarget::GroupName(name), _) => resolve_group(view, realm, name),
             _ => Ok(None),
         }
@@ -227,7 +246,9 @@ impl Reference {
         Ok(match &self.target {
             ReferenceTarget::User(id) => user::get(view, realm, *id)?.is_none(),
             ReferenceTarget::Group(id) => group::get(view, realm, *id)?.is_none(),
-            ReferenceTarget::GroupName(_) => self.field != GROUP_PARENT.name && self.resolve_target_group(view, realm)?.is_none(),
+            ReferenceTarget::GroupName(_) => {
+                self.field != GROUP_PARENT.name && self.resolve_target_group(view, realm)?.is_none()
+            }
             ReferenceTarget::Client(id) => {
                 ClientId::parse(id).map_or(Ok(None), |id| view.get::<Clients>(&(realm.clone(), id)))?.is_none()
             }
@@ -248,7 +269,8 @@ pub(crate) fn list_referrers(read: &impl Read, realm: &RealmId, target: &Referen
     let mut references = Vec::new();
     for reference in find_by_kind(read, realm, target.kind())? {
         if reference.target == *target
-            || reference.resolve_target_group(read.unguarded(), realm)?.map(ReferenceTarget::Group).as_ref() == Some(target)
+            || reference.resolve_target_group(read.unguarded(), realm)?.map(ReferenceTarget::Group).as_ref()
+                == Some(target)
         {
             references.push(reference);
         }
@@ -262,7 +284,11 @@ pub(crate) fn list_referrers(read: &impl Read, realm: &RealmId, target: &Referen
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_blockers(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -> Result<Option<Referrers>, AbortError> {
+pub fn list_blockers(
+    read: &impl Read,
+    realm: &RealmId,
+    target: &ReferenceTarget,
+) -> Result<Option<Referrers>, AbortError> {
     let mut references = list_referrers(read, realm, target)?;
     references.retain(|reference| reference.on_delete() == OnDelete::Restrict);
     Ok((!references.is_empty()).then_some(Referrers(references)))
@@ -280,8 +306,17 @@ pub fn list_unresolved(view: &View<'_>, realm: &RealmId) -> ReferencesResult {
     if view.level() >= Organisations::SINCE {
         let organisations = view.scan_index::<OrganisationBySource>(realm)?.into_iter().map(|stored| stored.row);
         all.extend(organisations.map(|row| {
-            Reference::new(Kind::Organisation, &row.name, "identity_manager", ReferenceTarget::IdentitySource(row.source))
+            Reference::new(
+                Kind::Organisation,
+                &row.name,
+                "identity_manager",
+                ReferenceTarget::IdentitySource(row.source),
+            )
         }));
     }
-    all.into_iter().filter_map(|reference| reference.is_unresolved(view, realm).map(|is_unresolved| is_unresolved.then_some(reference)).transpose()).collect()
+    all.into_iter()
+        .filter_map(|reference| {
+            reference.is_unresolved(view, realm).map(|is_unresolved| is_unresolved.then_some(reference)).transpose()
+        })
+        .collect()
 }

@@ -7,10 +7,10 @@ use woad_settings::identity_source::GROUP_PARENT;
 
 use super::declarations::TargetKind;
 use super::find::find_by_kind;
-use super::reference::{Reference, ReferrerKind as Kind, ReferenceTarget};
+use super::reference::{Reference, ReferenceTarget, ReferrerKind as Kind};
 use super::settings::{bind_realm, bind_source};
 use crate::identity_source::IdentitySources;
-use crate::ids::{ClientId, SourceId, RealmId};
+use crate::ids::{ClientId, RealmId, SourceId};
 use crate::policy_set::{BINDINGS_SINCE, GroupNameMarker, PolicySets, PolicyVersions};
 use crate::realm::Realms;
 use crate::{identity_source, policy_set, realm};

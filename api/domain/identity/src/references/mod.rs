@@ -13,7 +13,7 @@ pub(crate) mod settings;
 
 pub use declarations::{OnDelete, TargetKind, on_delete};
 pub use migrate::migrate_step;
-pub use reference::{Reference, ReferrerKind, Referrers, ReferenceTarget};
+pub use reference::{Reference, ReferenceTarget, ReferrerKind, Referrers};
 pub use rename::GroupNameError;
 pub(crate) use rename::{is_other_groups_id, is_reserved, prepare_rename};
 pub use settings::{parse_group_mapping, with_group_names};

@@ -9,11 +9,11 @@ use super::cascade::invalidate_compiled_policies;
 use super::declarations::TargetKind;
 use super::find::find_by_kind;
 use super::migrate::{bind, can_bind};
-use super::reference::{Reference, ReferrerKind as Kind, Referrers, ReferenceTarget};
+use super::reference::{Reference, ReferenceTarget, ReferrerKind as Kind, Referrers};
 use crate::access::{self, Caller};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::group::{Group, Groups};
-use crate::ids::{GroupId, SourceId, RealmId};
+use crate::ids::{GroupId, RealmId, SourceId};
 use crate::policy_set::{BINDINGS_SINCE, GroupNameMarker};
 use crate::text::fold;
 use crate::{group, identity_source};
@@ -61,7 +61,8 @@ pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller
     }
     let parent = new.parent().map(|id| group::full_name(read, realm, id)).transpose()?.flatten();
     let path = fold_segments(&parent.map_or_else(|| new.name.clone(), |parent| format!("{parent}/{}", new.name)));
-    for reference in find_by_kind(read, realm, TargetKind::Group)?.iter().filter(|reference| reference.kind != Kind::Vo) {
+    for reference in find_by_kind(read, realm, TargetKind::Group)?.iter().filter(|reference| reference.kind != Kind::Vo)
+    {
         if let ReferenceTarget::GroupName(name) = &reference.target
             && fold_segments(name).starts_with(&path)
             && reference.resolve_target_group(read.unguarded(), realm)?.is_none()
@@ -73,7 +74,12 @@ pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller
 }
 
 /// Returns whether the full name of the group `id` would be the id of another group.
-pub(crate) fn is_other_groups_id(read: &impl Read, realm: &RealmId, id: GroupId, new: &Group) -> Result<bool, AbortError> {
+pub(crate) fn is_other_groups_id(
+    read: &impl Read,
+    realm: &RealmId,
+    id: GroupId,
+    new: &Group,
+) -> Result<bool, AbortError> {
     match GroupId::parse(&new.name) {
         Ok(other) if other != id && new.parent().is_none() => Ok(group::get(read, realm, other)?.is_some()),
         _ => Ok(false),
@@ -83,9 +89,11 @@ pub(crate) fn is_other_groups_id(read: &impl Read, realm: &RealmId, id: GroupId,
 /// Returns the identity source that would create the group again under its old name. A source that uses SCIM knows its
 /// groups by id, and would not.
 fn find_naming_source(read: &impl Read, group: &StoredRecord<Groups>) -> Result<Option<Reference>, AbortError> {
-    let source = SourceId::parse(&group.row.source).map_or(Ok(None), |id| identity_source::get(read, &group.key.0, &id))?;
+    let source =
+        SourceId::parse(&group.row.source).map_or(Ok(None), |id| identity_source::get(read, &group.key.0, &id))?;
     let by_name = source.filter(|source| source.row.settings.get(SCIM.name).is_none_or(|value| value != "true"));
-    Ok(by_name.map(|source| Reference::new(Kind::IdentitySource, &source.key.1, "", ReferenceTarget::Group(group.key.1))))
+    Ok(by_name
+        .map(|source| Reference::new(Kind::IdentitySource, &source.key.1, "", ReferenceTarget::Group(group.key.1))))
 }
 
 /// Makes every reference to a group or its subgroups follow the group to the name and parent of `new`. Call it before
@@ -111,8 +119,11 @@ pub(crate) fn prepare_rename(
             // A concurrent move could bring its group into this subtree.
             tx.marker::<GroupNameMarker>(realm)?;
         }
-        let chain =
-            reference.resolve_target_group(view, realm)?.map(|target| group::load_ancestry(view, realm, target)).transpose()?.flatten();
+        let chain = reference
+            .resolve_target_group(view, realm)?
+            .map(|target| group::load_ancestry(view, realm, target))
+            .transpose()?
+            .flatten();
         if !chain.iter().flatten().any(|ancestor| ancestor.key.1 == *id) {
             // A source that has not created its parent group yet would create the old name again.
             if reference.field == GROUP_PARENT.name

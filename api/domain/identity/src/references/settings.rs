@@ -74,7 +74,10 @@ pub(super) fn visit_source(
         for line in value.lines() {
             let mapping = parse_group_mapping(line).filter(|_| setting == GROUP_MAP.name);
             lines.push(
-                match (replace(setting, mapping.map_or(line.trim_start_matches('/'), |(_, realm_group)| realm_group))?, mapping) {
+                match (
+                    replace(setting, mapping.map_or(line.trim_start_matches('/'), |(_, realm_group)| realm_group))?,
+                    mapping,
+                ) {
                     (None, _) => line.to_owned(),
                     (Some(new), None) => new,
                     (Some(new), Some((source_group, _))) if new.contains('=') || line.contains(" = ") => {
@@ -108,7 +111,11 @@ pub fn with_group_names(read: &impl Read, realm: &StoredRecord<Realms>) -> Resul
 ///
 /// # Errors
 /// When storage fails.
-pub fn bind_source(read: &impl Read, realm: &RealmId, settings: &mut BTreeMap<String, String>) -> Result<(), AbortError> {
+pub fn bind_source(
+    read: &impl Read,
+    realm: &RealmId,
+    settings: &mut BTreeMap<String, String>,
+) -> Result<(), AbortError> {
     let convert = if read.level() < BINDINGS_SINCE { to_name } else { to_id };
     visit_source(settings, |_, entry| convert(read.unguarded(), realm, entry))
 }
@@ -117,6 +124,10 @@ pub fn bind_source(read: &impl Read, realm: &RealmId, settings: &mut BTreeMap<St
 ///
 /// # Errors
 /// When storage fails.
-pub fn render_source(read: &impl Read, realm: &RealmId, settings: &mut BTreeMap<String, String>) -> Result<(), AbortError> {
+pub fn render_source(
+    read: &impl Read,
+    realm: &RealmId,
+    settings: &mut BTreeMap<String, String>,
+) -> Result<(), AbortError> {
     visit_source(settings, |_, entry| to_name(read.unguarded(), realm, entry))
 }

@@ -1,8 +1,8 @@
 //! Validation and normalisation of human-readable names and descriptions.
 
 pub mod fold;
-mod multiline;
 pub mod mailbox;
+mod multiline;
 
 pub use multiline::normalise_multiline;
 

@@ -1,6 +1,6 @@
 //! Multi-line text that users enter into a form.
 
-use super::{InvalidTextError, validate, trim};
+use super::{InvalidTextError, trim, validate};
 
 /// Normalises multi-line text: unifies line endings, and trims stray characters at both ends. The result may be empty.
 ///

@@ -87,7 +87,8 @@ impl PresentedCredential<'_> {
         keys: &KeyCache,
     ) -> Result<CredentialHolders, AbortError> {
         let from_user = |user| CredentialHolders { user, owners: Vec::new() };
-        let from_user_id = |id: Option<UserId>| id.map_or(Ok(None), |id| user::get(read, &realm.key, id)).map(from_user);
+        let from_user_id =
+            |id: Option<UserId>| id.map_or(Ok(None), |id| user::get(read, &realm.key, id)).map(from_user);
         let from_client = |id: &ClientId, scopes: &ScopeList| {
             list_external_owners(read, realm, id, scopes).map(|owners| CredentialHolders { user: None, owners })
         };
@@ -95,13 +96,17 @@ impl PresentedCredential<'_> {
             Self::Password(user) => return from_user_id(Some(user)),
             Self::Client(id, scopes) => return from_client(id, scopes),
             Self::Passkey(assertion) => return from_user_id(factor::find_signer(read, realm, assertion)?),
-            Self::Certificate(certificate) => return user::find_by_certificate(read, &realm.key, certificate).map(from_user),
+            Self::Certificate(certificate) => {
+                return user::find_by_certificate(read, &realm.key, certificate).map(from_user);
+            }
             Self::LinkedAccount(account) => {
                 return user::lookup::find_by_identity(read, &realm.key, account.identity_key()).map(from_user);
             }
             Self::Session(hash) => {
                 return from_user_id(
-                    session::validate_ignoring_blockers(read, &realm.key, hash)?.ok().map(|session| session.user().key.1),
+                    session::validate_ignoring_blockers(read, &realm.key, hash)?
+                        .ok()
+                        .map(|session| session.user().key.1),
                 );
             }
             Self::AccessToken(text) => {

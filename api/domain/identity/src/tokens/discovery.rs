@@ -6,7 +6,8 @@ use serde_json::{Value, json};
 
 pub use super::endpoints::{
     AUTHORIZATION_PATH, DEVICE_AUTHORIZATION_PATH, DEVICE_PATH, DISCOVERY_PATH, END_SESSION_PATH, INTROSPECTION_PATH,
-    JWKS_PATH, PAR_PATH, REGISTRATION_PATH, REVOCATION_PATH, TOKEN_PATH, USERINFO_PATH, resolve_issuer_relative, endpoint_url,
+    JWKS_PATH, PAR_PATH, REGISTRATION_PATH, REVOCATION_PATH, TOKEN_PATH, USERINFO_PATH, endpoint_url,
+    resolve_issuer_relative,
 };
 
 use crate::client::used_assertion::UsedAssertions;
@@ -14,7 +15,7 @@ use crate::client::{
     AssertionAlg, AuthMethod, CodeChallengeMethod, ID_TOKEN_ALGS_SINCE, IdTokenAlg, ResponseType,
     SIGNED_USERINFO_SINCE, SupportedGrant,
 };
-use crate::realm::{Realm, ClientRegistrationPolicy};
+use crate::realm::{ClientRegistrationPolicy, Realm};
 use crate::realm_scope::KnownScope;
 use crate::session::Acr;
 use crate::token::{AFFILIATION_CLAIMS, PERSON_CLAIMS};
@@ -43,7 +44,8 @@ const ID_TOKEN_CLAIMS: [&str; 10] = ["iss", "sub", "aud", "exp", "iat", "auth_ti
 pub fn build_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[KnownScope]) -> Value {
     let mut document = build_base_document(realm, level, realm_scopes);
     let has_device_grant = SupportedGrant::DeviceCode.since() <= level;
-    let has_registration = realm.client_registration_policy().is_ok_and(|registrants| registrants != ClientRegistrationPolicy::Nobody);
+    let has_registration =
+        realm.client_registration_policy().is_ok_and(|registrants| registrants != ClientRegistrationPolicy::Nobody);
     let served = [
         ("device_authorization_endpoint", DEVICE_AUTHORIZATION_PATH, has_device_grant),
         ("registration_endpoint", REGISTRATION_PATH, has_registration),
@@ -72,7 +74,8 @@ fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[Known
     let confidential: Vec<_> = methods.iter().filter(|method| **method != AuthMethod::None.name()).collect();
     let algs: Vec<_> = AssertionAlg::ALL.iter().filter(|_| accepts_assertions).map(|alg| alg.name()).collect();
     let claims = [&ID_TOKEN_CLAIMS[..], &PERSON_CLAIMS, &AFFILIATION_CLAIMS].concat();
-    let scopes: Vec<&str> = realm_scopes.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str()).collect();
+    let scopes: Vec<&str> =
+        realm_scopes.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str()).collect();
     let grants = SupportedGrant::ALL.into_iter().filter(|served| served.is_advertised() && served.since() <= level);
     let allows_eddsa = realm.id_token_algs.contains(&IdTokenAlg::EdDsa.stored());
     let others = IdTokenAlg::ALL.iter().filter(|alg| !ID_TOKEN_ALGS.contains(alg));

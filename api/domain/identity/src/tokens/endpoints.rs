@@ -73,7 +73,8 @@ pub fn resolve_issuer_relative(issuer: &str, path: &str) -> Option<&'static str>
 
 /// Returns whether `url` is either of the two URLs of the endpoint at `path`.
 pub(crate) fn is_endpoint(issuer: &str, url: &str, path: &str) -> bool {
-    url.strip_prefix(split_issuer(issuer).0).is_some_and(|url_path| url_path == path || resolve_issuer_relative(issuer, url_path) == Some(path))
+    url.strip_prefix(split_issuer(issuer).0)
+        .is_some_and(|url_path| url_path == path || resolve_issuer_relative(issuer, url_path) == Some(path))
 }
 
 #[cfg(test)]

@@ -3,12 +3,12 @@
 pub mod audience;
 pub mod binding;
 pub mod consent;
+pub mod credential;
 pub mod discovery;
 pub(crate) mod endpoints;
 pub mod grant;
 pub mod keys;
 pub mod policy;
-pub mod credential;
 pub mod realm_scope;
 pub mod scope;
 pub mod token;

@@ -1,11 +1,11 @@
 //! Users, their groups and roles, and the VOs through which grid services know them.
 
+pub mod access_blocker;
 pub mod app_role;
+pub mod data_export;
 pub mod group;
 pub mod identity_source;
-pub mod access_blocker;
 pub mod organisation;
-pub mod data_export;
 pub mod review;
 pub mod role;
 pub mod user;

@@ -3,10 +3,13 @@
 //!
 //! This data is public: the sign-in page shows it to anyone who enters an email address in the domain.
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath, Tx, UniqueIndex};
+use raft_store_core::{
+    AbortError, ClusterLevel, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId, Tx,
+    UniqueIndex,
+};
 
 use crate::access::{self, Caller, Permission};
-use crate::ids::{GroupId, SourceId, RealmId};
+use crate::ids::{GroupId, RealmId, SourceId};
 use crate::tables;
 
 /// The additional data that makes a group an organisation.
@@ -114,7 +117,11 @@ pub fn has_any(read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Option<StoredRecord<Organisations>>, AbortError> {
+pub fn get(
+    read: &impl Read,
+    realm: &RealmId,
+    group: GroupId,
+) -> Result<Option<StoredRecord<Organisations>>, AbortError> {
     if read.level() < Organisations::SINCE { Ok(None) } else { read.get::<Organisations>(&(realm.clone(), group)) }
 }
 
@@ -122,7 +129,11 @@ pub fn get(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Option<S
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_by_domain(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<StoredRecord<Organisations>>, AbortError> {
+pub fn find_by_domain(
+    read: &impl Read,
+    realm: &RealmId,
+    text: &str,
+) -> Result<Option<StoredRecord<Organisations>>, AbortError> {
     let Some(domain) = parse_domain(text).filter(|_| read.level() >= Organisations::SINCE) else { return Ok(None) };
     read.find::<OrganisationByDomain>(&(realm.clone(), domain))
 }

@@ -116,7 +116,9 @@ fn attribute_values<'a>(slot: &AttributeSlot, resource: &'a Map<String, Value>) 
 fn term_values<'a>(term: &FilterTerm, resource: &'a Map<String, Value>) -> Vec<&'a Value> {
     match (&term.slot, term.sub) {
         (Some(slot), None) => attribute_values(slot, resource),
-        (Some(slot), Some(sub)) => attribute_values(slot, resource).into_iter().filter_map(|value| value.get(sub.name)).collect(),
+        (Some(slot), Some(sub)) => {
+            attribute_values(slot, resource).into_iter().filter_map(|value| value.get(sub.name)).collect()
+        }
         (None, Some(sub)) => resource.get(sub.name).into_iter().collect(),
         (None, None) => Vec::new(),
     }

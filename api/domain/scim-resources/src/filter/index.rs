@@ -27,7 +27,9 @@ pub enum IndexLookup {
 pub fn index_lookups(filter: &Filter) -> Option<Vec<IndexLookup>> {
     match filter {
         Filter::And(filters) => filters.iter().find_map(index_lookups),
-        Filter::Or(filters) => filters.iter().map(index_lookups).collect::<Option<Vec<_>>>().map(|filters| filters.concat()),
+        Filter::Or(filters) => {
+            filters.iter().map(index_lookups).collect::<Option<Vec<_>>>().map(|filters| filters.concat())
+        }
         Filter::Compare(term, CompareOp::Eq, operand) => lookup_for_term(term, operand.as_text()?).map(|one| vec![one]),
         Filter::ValuePath(slot, inner) => {
             // A multi-valued attribute matches if any of its values does.
@@ -49,7 +51,9 @@ pub(crate) fn referenced_member_ids(filter: &Filter) -> Option<Vec<String>> {
             filters.iter().map(referenced_member_ids).collect::<Option<Vec<_>>>().map(|filters| filters.concat())
         }
         Filter::Not(one) => referenced_member_ids(one),
-        Filter::Compare(FilterTerm { slot: Some(slot), sub: Some(sub) }, CompareOp::Eq | CompareOp::Ne, operand) if is_members(slot) => {
+        Filter::Compare(FilterTerm { slot: Some(slot), sub: Some(sub) }, CompareOp::Eq | CompareOp::Ne, operand)
+            if is_members(slot) =>
+        {
             if sub.name == "value" {
                 operand.as_text().map(|id| vec![id.to_owned()])
             } else {
@@ -63,7 +67,8 @@ pub(crate) fn referenced_member_ids(filter: &Filter) -> Option<Vec<String>> {
             });
             ids.collect()
         }
-        Filter::Compare(FilterTerm { slot: Some(slot), .. }, ..) | Filter::Present(FilterTerm { slot: Some(slot), .. })
+        Filter::Compare(FilterTerm { slot: Some(slot), .. }, ..)
+        | Filter::Present(FilterTerm { slot: Some(slot), .. })
             if is_members(slot) =>
         {
             None

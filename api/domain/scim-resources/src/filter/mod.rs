@@ -3,9 +3,9 @@
 
 mod eval;
 mod index;
-mod prefilter;
 mod lexer;
 mod parser;
+mod prefilter;
 mod resolve;
 mod syntax;
 
@@ -16,8 +16,8 @@ pub use eval::fold_case;
 pub(crate) use eval::parse_timestamp;
 pub(crate) use index::referenced_member_ids;
 pub use index::{IndexLookup, index_lookups};
-pub(crate) use prefilter::{KeyBound, KeyRange, Prefilter, list_field};
 pub use parser::{parse, parse_value_path};
+pub(crate) use prefilter::{KeyBound, KeyRange, Prefilter, list_field};
 pub use resolve::Filter;
 pub use syntax::FilterExpr;
 

@@ -2,7 +2,7 @@
 
 use super::FilterError;
 use super::lexer::{Token, tokenize};
-use super::syntax::{Literal, CompareOp, FilterExpr};
+use super::syntax::{CompareOp, FilterExpr, Literal};
 use crate::limits::{MAX_FILTER_BYTES, MAX_FILTER_DEPTH, MAX_FILTER_TERMS};
 use crate::path::is_attribute_name;
 
@@ -28,7 +28,8 @@ pub fn parse_value_path(text: &str) -> Result<(String, Option<FilterExpr>, Optio
     let sub = match (&filter, parser.next()) {
         (_, None) => None,
         (Some(_), Some(Token::Word(word))) => {
-            let name = word.strip_prefix('.').filter(|name| is_attribute_name(name)).ok_or_else(|| parser.syntax_error())?;
+            let name =
+                word.strip_prefix('.').filter(|name| is_attribute_name(name)).ok_or_else(|| parser.syntax_error())?;
             Some(name.to_owned())
         }
         _ => return Err(parser.syntax_error()),

@@ -1,7 +1,7 @@
 //! Evaluates filters on the few fields that the in-memory lists keep for each resource ([`woad_identity::listing`]), so
 //! that the record itself need not be read.
 
-use woad_identity::listing::{ListField, RowFields, RANGE_FILTER_FIELDS, encode_timestamp};
+use woad_identity::listing::{ListField, RANGE_FILTER_FIELDS, RowFields, encode_timestamp};
 
 use super::eval::Comparand;
 use super::resolve::{Filter, FilterTerm};
@@ -54,7 +54,8 @@ impl Prefilter {
         match filter {
             Filter::And(operands) => {
                 let prefilters: Vec<Self> = operands.iter().filter_map(Self::from_filter).collect();
-                let is_exact = prefilters.len() == operands.len() && prefilters.iter().all(|prefilter| prefilter.is_exact);
+                let is_exact =
+                    prefilters.len() == operands.len() && prefilters.iter().all(|prefilter| prefilter.is_exact);
                 let conditions: Vec<_> = prefilters.into_iter().map(|prefilter| prefilter.condition).collect();
                 (!conditions.is_empty()).then_some(Self { condition: Condition::All(conditions), is_exact })
             }

@@ -4,8 +4,8 @@ use serde_json::{Map, Value};
 
 use super::FilterError;
 use super::eval::{Comparand, parse_timestamp};
-use super::syntax::{Literal, CompareOp, FilterExpr};
-use crate::path::{self, ResolvedPath, PathError, AttributeSlot, truncate};
+use super::syntax::{CompareOp, FilterExpr, Literal};
+use crate::path::{self, AttributeSlot, PathError, ResolvedPath, truncate};
 use crate::schema::{Attribute, AttributeType, ResourceType};
 
 /// The attribute or sub-attribute that a comparison refers to.
@@ -146,8 +146,8 @@ impl FilterResolver<'_> {
                 if slot.attribute.sub_attributes().is_empty() {
                     return Err(FilterError::WrongType(slot.attribute.name));
                 }
-                let inner =
-                    Self { kind: self.kind, parent: Some(slot.attribute), lenient: self.lenient }.resolve_filter(inner)?;
+                let inner = Self { kind: self.kind, parent: Some(slot.attribute), lenient: self.lenient }
+                    .resolve_filter(inner)?;
                 Filter::ValuePath(slot, Box::new(inner))
             }
         })
@@ -192,8 +192,12 @@ fn resolve_comparison(mut term: FilterTerm, op: CompareOp, value: &Literal) -> R
         attribute = value;
     }
     let operand = match (attribute.kind, value) {
-        (AttributeType::String | AttributeType::Reference(_), Literal::String(text)) => Comparand::from_text(attribute, text),
-        (AttributeType::Boolean, Literal::Boolean(value)) if matches!(op, CompareOp::Eq | CompareOp::Ne) => Comparand::Boolean(*value),
+        (AttributeType::String | AttributeType::Reference(_), Literal::String(text)) => {
+            Comparand::from_text(attribute, text)
+        }
+        (AttributeType::Boolean, Literal::Boolean(value)) if matches!(op, CompareOp::Eq | CompareOp::Ne) => {
+            Comparand::Boolean(*value)
+        }
         // Some clients send booleans as strings: `roles[primary eq "True"]`.
         (AttributeType::Boolean, Literal::String(text)) if matches!(op, CompareOp::Eq | CompareOp::Ne) => {
             let equals = |word: &str| text.eq_ignore_ascii_case(word);
@@ -202,7 +206,9 @@ fn resolve_comparison(mut term: FilterTerm, op: CompareOp, value: &Literal) -> R
             }
             Comparand::Boolean(equals("true"))
         }
-        (AttributeType::DateTime, Literal::String(text)) if !matches!(op, CompareOp::Co | CompareOp::Sw | CompareOp::Ew) => {
+        (AttributeType::DateTime, Literal::String(text))
+            if !matches!(op, CompareOp::Co | CompareOp::Sw | CompareOp::Ew) =>
+        {
             let Some(timestamp) = parse_timestamp(text) else { return wrong_type };
             Comparand::Timestamp(timestamp)
         }

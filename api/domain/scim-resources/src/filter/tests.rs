@@ -1,7 +1,7 @@
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 
-use super::syntax::{Literal, CompareOp};
+use super::syntax::{CompareOp, Literal};
 use super::*;
 use crate::schema::{GROUPS, USERS};
 

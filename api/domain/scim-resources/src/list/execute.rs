@@ -4,12 +4,12 @@ use raft_store_core::{AbortError, View};
 use serde_json::{Map, Value, json};
 use woad_identity::UserId;
 use woad_identity::access::ReadAccess;
-use woad_identity::listing::{SearchResults, RealmLists};
+use woad_identity::listing::{RealmLists, SearchResults};
 
 use super::in_memory::{self, ListPlan};
 use super::page::{ListEntry, ListPage};
-use super::query::{Pagination, ListQuery};
-use super::records::{ResourceRecord, RecordReader};
+use super::query::{ListQuery, Pagination};
+use super::records::{RecordReader, ResourceRecord};
 use super::sort::{SortBy, SortError};
 use crate::filter::{Filter, FilterError, IndexLookup, Prefilter, index_lookups, referenced_member_ids};
 use crate::limits::{MAX_COUNTED, MAX_SCANNED};
@@ -98,7 +98,11 @@ pub fn execute_query_with_limit(
         // There are too many records for a complete list. A cursor without `sortBy` still works, because each page
         // reads only some of them.
         (
-            Err(ListError::TooManyToScan | ListError::ListsNotReady | ListError::Members(TooManyMembersError::BudgetExhausted)),
+            Err(
+                ListError::TooManyToScan
+                | ListError::ListsNotReady
+                | ListError::Members(TooManyMembersError::BudgetExhausted),
+            ),
             Pagination::Cursor { from, count },
         ) if query.sort_by.is_none() && !from.as_ref().is_some_and(|cursor| cursor.backward) => {
             list.scan_forward(from.as_ref(), *count)?
@@ -154,7 +158,8 @@ fn resolve_query(kinds: &[&'static ResourceType], query: &ListQuery) -> Result<V
             // Index pages without `sortBy` may use any stable order. If the filter selects a range of a field's values,
             // sort by that field: the in-memory lists already have that order.
             None if kinds.len() == 1 && matches!(query.page, Pagination::Index { .. }) => {
-                let range = filter.as_ref().and_then(Prefilter::from_filter).and_then(|predicate| predicate.key_range());
+                let range =
+                    filter.as_ref().and_then(Prefilter::from_filter).and_then(|predicate| predicate.key_range());
                 range.and_then(|range| SortBy::for_range_filter(kind, range.field))
             }
             None => None,
@@ -183,7 +188,12 @@ pub fn find_ids(
         Ok(parts) => parts,
         Err(error) => return Ok(Err(error)),
     };
-    let list = ListExecutor { context: ListContext { access: seen, lists: Some(lists), base: "" }, parts, query, max_scanned: MAX_SCANNED };
+    let list = ListExecutor {
+        context: ListContext { access: seen, lists: Some(lists), base: "" },
+        parts,
+        query,
+        max_scanned: MAX_SCANNED,
+    };
     let to_result = |list_page: ListPage| {
         let ids: Vec<_> = list_page.entries.iter().map(|entry| entry.id).collect();
         SearchResults { total: list_page.total.unwrap_or(ids.len()), ids }
@@ -298,7 +308,9 @@ impl ListExecutor<'_> {
     fn load_candidates(&self, part: &ResolvedQuery, limit: usize) -> Result<Vec<ResourceRecord>, AbortError> {
         let records = self.records(part);
         let predicate = part.filter.as_ref().and_then(Prefilter::from_filter);
-        let (Some(lists), Some(predicate)) = (self.context.lists, predicate) else { return records.list_after(None, limit) };
+        let (Some(lists), Some(predicate)) = (self.context.lists, predicate) else {
+            return records.list_after(None, limit);
+        };
         let list = part.list(lists);
         let ids = list.by_id().restrict_to(&in_memory::select_rows(list, &predicate)).ids(0..limit).into_iter();
         ids.filter_map(|id| records.get(id).transpose()).collect()
@@ -308,8 +320,8 @@ impl ListExecutor<'_> {
     /// request, and permanent otherwise.
     fn scan_limit_error(&self) -> ListError {
         let has_prefilter = |part: &ResolvedQuery| part.filter.as_ref().and_then(Prefilter::from_filter).is_some();
-        let may_succeed_later =
-            self.context.lists.is_none() && (ListPlan::from_queries(&self.parts).is_some() || self.parts.iter().all(has_prefilter));
+        let may_succeed_later = self.context.lists.is_none()
+            && (ListPlan::from_queries(&self.parts).is_some() || self.parts.iter().all(has_prefilter));
         if may_succeed_later { ListError::ListsNotReady } else { ListError::TooManyToScan }
     }
 
@@ -318,8 +330,11 @@ impl ListExecutor<'_> {
     fn build_response(&self, mut list_page: ListPage) -> Result<Result<Value, ListError>, AbortError> {
         let ListContext { access: seen, base, .. } = self.context;
         let mut resources = Vec::with_capacity(list_page.entries.len());
-        let renderers: Vec<Renderer<'_>> =
-            self.parts.iter().map(|part| Renderer::for_page(seen, base, RelatedData::from_projection(&part.projection))).collect();
+        let renderers: Vec<Renderer<'_>> = self
+            .parts
+            .iter()
+            .map(|part| Renderer::for_page(seen, base, RelatedData::from_projection(&part.projection)))
+            .collect();
         let mut last: Option<&ListEntry> = None;
         for entry in &list_page.entries {
             let (Some(part), Some(renderer)) = (self.parts.get(entry.kind), renderers.get(entry.kind)) else {

@@ -2,12 +2,12 @@
 
 use std::ops::Range;
 
-use woad_identity::listing::{ListField, RowFields, SortedView, ResourceList, RealmLists, RowFilter, RowSelection};
+use woad_identity::listing::{ListField, RealmLists, ResourceList, RowFields, RowFilter, RowSelection, SortedView};
 
-use super::page::{ListEntry, ListPage, page_range};
-use super::query::Pagination;
 use super::execute::ResolvedQuery;
-use super::partial_sort::{PartialSort, to_row_key, to_cursor_key};
+use super::page::{ListEntry, ListPage, page_range};
+use super::partial_sort::{PartialSort, to_cursor_key, to_row_key};
+use super::query::Pagination;
 use crate::filter::{KeyBound, KeyRange, Prefilter, index_lookups};
 use crate::schema::GROUPS;
 
@@ -64,7 +64,8 @@ impl ListPlan {
         if parts.iter().all(|part| part.filter.as_ref().and_then(index_lookups).is_some()) {
             return None;
         }
-        let plans: Vec<TypePlan> = parts.iter().map(|part| Some((part.exact_prefilter()?, part.sort_field()?))).collect::<Option<_>>()?;
+        let plans: Vec<TypePlan> =
+            parts.iter().map(|part| Some((part.exact_prefilter()?, part.sort_field()?))).collect::<Option<_>>()?;
         if let [(Some(prefilter), Some(field))] = plans.as_slice()
             && let Some(range) = prefilter.key_range().filter(|range| range.field == *field)
         {
@@ -78,14 +79,21 @@ impl ListPlan {
         match self {
             Self::KeyRange(_) => true,
             Self::PerType(plans) => {
-                plans.iter().all(|(prefilter, _)| prefilter.is_none()) && (plans.len() == 1 || plans.iter().all(|(_, field)| field.is_none()))
+                plans.iter().all(|(prefilter, _)| prefilter.is_none())
+                    && (plans.len() == 1 || plans.iter().all(|(_, field)| field.is_none()))
             }
         }
     }
 
     /// Builds the page. If the lists hold more than `count_limit` resources, an unsorted forward cursor page is built without
     /// examining the resources before it or far after it.
-    pub(super) fn build_page(self, lists: &[&ResourceList], page: &Pagination, descending: bool, count_limit: usize) -> ListPage {
+    pub(super) fn build_page(
+        self,
+        lists: &[&ResourceList],
+        page: &Pagination,
+        descending: bool,
+        count_limit: usize,
+    ) -> ListPage {
         let plans = match self {
             Self::KeyRange(range) => {
                 let order = lists.first().and_then(|list| list.sorted_by(range.field));
@@ -105,7 +113,9 @@ impl ListPlan {
         {
             return page_forward(lists, &plans, from.as_ref().map(ListEntry::from).as_ref(), *count);
         }
-        let matched = |(list, (prefilter, _)): (&&ResourceList, &TypePlan)| prefilter.as_ref().map(|prefilter| select_rows(list, prefilter));
+        let matched = |(list, (prefilter, _)): (&&ResourceList, &TypePlan)| {
+            prefilter.as_ref().map(|prefilter| select_rows(list, prefilter))
+        };
         let matched: Vec<Option<RowSelection>> = lists.iter().zip(&plans).map(matched).collect();
         if !is_ordered {
             let orders = lists.iter().zip(&matched).map(|(list, matched)| restrict_to(list.by_id(), matched.as_ref()));
@@ -180,7 +190,13 @@ fn page_in_range(order: &SortedView<'_>, range: &KeyRange, page: &Pagination, de
 }
 
 /// Builds a page from the resources at the positions `matched`, sorted by a field.
-fn page_by_field(order: &SortedView<'_>, matched: Range<usize>, field: ListField, page: &Pagination, descending: bool) -> ListPage {
+fn page_by_field(
+    order: &SortedView<'_>,
+    matched: Range<usize>,
+    field: ListField,
+    page: &Pagination,
+    descending: bool,
+) -> ListPage {
     let total = matched.len();
     // In descending order, the entries before a position are the greater ones.
     let reversed = |position: usize| if descending { total - position } else { position };

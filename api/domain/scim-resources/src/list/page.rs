@@ -75,7 +75,11 @@ impl ListPage {
 
 /// Returns the index range of a page in a list of `total` entries. `count_before` counts the entries that precede a position,
 /// optionally including the position itself.
-pub(super) fn page_range(total: usize, page: &Pagination, count_before: impl FnOnce(&ListEntry, bool) -> usize) -> Range<usize> {
+pub(super) fn page_range(
+    total: usize,
+    page: &Pagination,
+    count_before: impl FnOnce(&ListEntry, bool) -> usize,
+) -> Range<usize> {
     let (start, count) = match page {
         Pagination::Index { start, count } => ((start - 1).min(total), *count),
         Pagination::Cursor { from: None, count } => (0, *count),

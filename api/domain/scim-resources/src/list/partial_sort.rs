@@ -38,7 +38,11 @@ impl PartialSort<'_> {
         let mut items: Vec<SortItem<'_>> = Vec::new();
         for (kind, (list, selection, sort_field)) in self.lists.iter().enumerate() {
             let rows = list.rows(selection.as_ref());
-            items.extend(rows.map(|(id, fields)| SortItem { key: sort_field.and_then(|sort_field| fields.first(sort_field)), kind, id }));
+            items.extend(rows.map(|(id, fields)| SortItem {
+                key: sort_field.and_then(|sort_field| fields.first(sort_field)),
+                kind,
+                id,
+            }));
         }
         let field = self.lists.iter().find_map(|(_, _, sort_field)| *sort_field);
         let total = items.len();

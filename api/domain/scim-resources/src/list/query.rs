@@ -75,7 +75,10 @@ impl ListQuery {
     ///
     /// # Errors
     /// See [`QueryError`].
-    pub fn from_parameters<'a>(get: impl Fn(&str) -> Option<&'a str>, cursor: Option<&str>) -> Result<Self, QueryError> {
+    pub fn from_parameters<'a>(
+        get: impl Fn(&str) -> Option<&'a str>,
+        cursor: Option<&str>,
+    ) -> Result<Self, QueryError> {
         let number = |name| get(name).map(|text| parse_integer(text).ok_or_else(|| invalid_value(name))).transpose();
         Self::new(RawQuery {
             filter: get("filter").map(str::to_owned),
@@ -114,7 +117,9 @@ impl ListQuery {
                 ("startindex", Value::Number(number)) => {
                     raw.start = Some(parse_integer(&number.to_string()).ok_or_else(invalid)?);
                 }
-                ("count", Value::Number(number)) => raw.count = Some(parse_integer(&number.to_string()).ok_or_else(invalid)?),
+                ("count", Value::Number(number)) => {
+                    raw.count = Some(parse_integer(&number.to_string()).ok_or_else(invalid)?)
+                }
                 ("attributes", value) => raw.names.included = parse_string_list(value).ok_or_else(invalid)?,
                 ("excludedattributes", value) => raw.names.excluded = parse_string_list(value).ok_or_else(invalid)?,
                 ("filter" | "sortby" | "sortorder" | "cursor" | "startindex" | "count", _) => return Err(invalid()),
@@ -152,7 +157,8 @@ impl ListQuery {
                 return Err(QueryError::ConflictingPagination);
             }
             Some(text) => {
-                let from = if text.is_empty() { None } else { Some(Cursor::parse(&text).ok_or(QueryError::InvalidCursor)?) };
+                let from =
+                    if text.is_empty() { None } else { Some(Cursor::parse(&text).ok_or(QueryError::InvalidCursor)?) };
                 let count = raw.count.map_or(Ok(MAX_COUNT), |count| match usize::try_from(count) {
                     Ok(0) | Err(_) if count < 1 => Err(QueryError::InvalidCount),
                     Ok(count) => Ok(count.min(MAX_COUNT)),

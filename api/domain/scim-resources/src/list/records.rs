@@ -10,7 +10,7 @@ use woad_identity::{GroupId, UserId};
 
 use crate::filter::IndexLookup;
 use crate::limits::MAX_SCANNED;
-use crate::render::{Renderer, RenderedResource, TooManyMembersError};
+use crate::render::{RenderedResource, Renderer, TooManyMembersError};
 use crate::schema::{GROUPS, ResourceType};
 
 /// The stored record of a user or a group.
@@ -79,7 +79,12 @@ impl RecordReader<'_> {
     }
 
     /// Returns at most `limit` members of a group with IDs greater than `after`, sorted by ID.
-    pub(super) fn list_group_members(&self, group: &str, after: Option<[u8; 16]>, limit: usize) -> Result<Vec<ResourceRecord>, AbortError> {
+    pub(super) fn list_group_members(
+        &self,
+        group: &str,
+        after: Option<[u8; 16]>,
+        limit: usize,
+    ) -> Result<Vec<ResourceRecord>, AbortError> {
         let Ok(group) = GroupId::parse(group) else { return Ok(Vec::new()) };
         let mut out = Vec::new();
         for member in self.access.members(group, after.map(UserId), limit)? {

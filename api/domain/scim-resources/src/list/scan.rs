@@ -3,9 +3,9 @@
 use raft_store_core::AbortError;
 
 use super::cursor::Cursor;
+use super::execute::{ListError, ListExecutor, ResolvedQuery};
 use super::page::{ListEntry, ListPage};
 use super::records::ResourceRecord;
-use super::execute::{ListExecutor, ListError, ResolvedQuery};
 use crate::filter::{IndexLookup, index_lookups};
 use crate::render::{Renderer, TooManyMembersError};
 
@@ -13,7 +13,11 @@ use crate::render::{Renderer, TooManyMembersError};
 const MIN_BATCH_SIZE: usize = 100;
 
 impl ResolvedQuery {
-    fn matches(&self, record: &ResourceRecord, renderer: &Renderer<'_>) -> Result<Result<bool, TooManyMembersError>, AbortError> {
+    fn matches(
+        &self,
+        record: &ResourceRecord,
+        renderer: &Renderer<'_>,
+    ) -> Result<Result<bool, TooManyMembersError>, AbortError> {
         let Some(filter) = &self.filter else { return Ok(Ok(true)) };
         Ok(record.render(renderer)?.map(|rendered| filter.matches(&rendered.body)))
     }
@@ -22,7 +26,11 @@ impl ResolvedQuery {
 impl ListExecutor<'_> {
     /// Builds a page sorted by type and ID, without reading the records before it or far after it. The page ends early
     /// when the scan limit is reached, and the cursor then continues after the last record scanned.
-    pub(super) fn scan_forward(&self, from: Option<&Cursor>, count: usize) -> Result<Result<ListPage, ListError>, AbortError> {
+    pub(super) fn scan_forward(
+        &self,
+        from: Option<&Cursor>,
+        count: usize,
+    ) -> Result<Result<ListPage, ListError>, AbortError> {
         let from = from.map(ListEntry::from);
         let (mut entries, mut scanned): (Vec<ListEntry>, usize) = (Vec::new(), 0);
         let mut last: Option<ListEntry> = None;
@@ -44,7 +52,9 @@ impl ListExecutor<'_> {
                     let is_match = match part.matches(&record, &renderer)? {
                         Ok(is_match) => is_match,
                         // Return the entries before this one as a page of their own.
-                        Err(TooManyMembersError::BudgetExhausted) if last.is_some() => return Ok(Ok(ListPage::ending_at(entries, last))),
+                        Err(TooManyMembersError::BudgetExhausted) if last.is_some() => {
+                            return Ok(Ok(ListPage::ending_at(entries, last)));
+                        }
                         Err(error) => return Ok(Err(error.into())),
                     };
                     if is_match && entries.len() == count {
@@ -66,7 +76,12 @@ impl ListExecutor<'_> {
     }
 
     /// Loads the next batch of records that can match the filter, sorted by ID.
-    fn load_batch(&self, part: &ResolvedQuery, after: Option<[u8; 16]>, limit: usize) -> Result<Vec<ResourceRecord>, AbortError> {
+    fn load_batch(
+        &self,
+        part: &ResolvedQuery,
+        after: Option<[u8; 16]>,
+        limit: usize,
+    ) -> Result<Vec<ResourceRecord>, AbortError> {
         let records = self.records(part);
         match part.filter.as_ref().and_then(index_lookups).as_deref() {
             Some([IndexLookup::InGroup(group)]) => records.list_group_members(group, after, limit),

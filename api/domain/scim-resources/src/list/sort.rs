@@ -5,8 +5,8 @@ use std::cmp::Ordering;
 use serde_json::{Map, Value};
 use woad_identity::listing::ListField;
 
-use crate::filter::{list_field, fold_case, parse_timestamp};
-use crate::path::{self, ResolvedPath, AttributeSlot};
+use crate::filter::{fold_case, list_field, parse_timestamp};
+use crate::path::{self, AttributeSlot, ResolvedPath};
 use crate::schema::{Attribute, AttributeType, ResourceType};
 
 /// The reason that `sortBy` was rejected.
@@ -47,12 +47,16 @@ impl SortBy {
 
     /// Resolves the attribute name in a resource type.
     pub(super) fn resolve(kind: &ResourceType, text: &str, is_descending: bool) -> Result<Self, SortError> {
-        let Ok(ResolvedPath::Attribute { slot, sub }) = path::resolve(kind, text) else { return Err(SortError::UnknownAttribute) };
+        let Ok(ResolvedPath::Attribute { slot, sub }) = path::resolve(kind, text) else {
+            return Err(SortError::UnknownAttribute);
+        };
         if slot.attribute.is_secret() {
             return Err(SortError::Sensitive);
         }
         let sub = match (slot.attribute.kind, sub) {
-            (AttributeType::Complex(_), None) => Some(slot.attribute.sub_attribute("value").ok_or(SortError::UnknownAttribute)?),
+            (AttributeType::Complex(_), None) => {
+                Some(slot.attribute.sub_attribute("value").ok_or(SortError::UnknownAttribute)?)
+            }
             (_, sub) => sub,
         };
         Ok(Self { slot, sub, is_descending })

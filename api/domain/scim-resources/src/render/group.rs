@@ -7,7 +7,7 @@ use woad_identity::user::{Label, User};
 use woad_identity::{GroupId, UserId};
 
 use super::related::MemberSelection;
-use super::{Renderer, RenderedResource, TooManyMembersError, insert_string, insert_list};
+use super::{RenderedResource, Renderer, TooManyMembersError, insert_list, insert_string};
 use crate::schema::{GROUPS, INDIGO_GROUP, USERS};
 
 impl Renderer<'_> {
@@ -15,7 +15,10 @@ impl Renderer<'_> {
     ///
     /// # Errors
     /// Inner: when its members were requested and there are too many. Outer: when storage fails.
-    pub(crate) fn render_group(&self, stored: &StoredRecord<Groups>) -> Result<Result<RenderedResource, TooManyMembersError>, AbortError> {
+    pub(crate) fn render_group(
+        &self,
+        stored: &StoredRecord<Groups>,
+    ) -> Result<Result<RenderedResource, TooManyMembersError>, AbortError> {
         let (row, id) = (&stored.row, stored.key.1);
         let mut revision = stored.revision;
         let mut fields = render_fields(row);

@@ -19,7 +19,7 @@ use crate::limits::{MAX_MEMBERS, MAX_MEMBERSHIPS_SCANNED};
 use crate::path::AttributeSlot;
 use crate::schema::ResourceType;
 
-pub use group::{render_fields as group_fields, member_name};
+pub use group::{member_name, render_fields as group_fields};
 pub use related::RelatedData;
 pub use user::render_fields as user_fields;
 
@@ -93,7 +93,14 @@ impl<'a> Renderer<'a> {
         }
     }
 
-    fn render_meta(&self, kind: &ResourceType, id: &str, created_ms: u64, modified_ms: u64, revision: Revision) -> Value {
+    fn render_meta(
+        &self,
+        kind: &ResourceType,
+        id: &str,
+        created_ms: u64,
+        modified_ms: u64,
+        revision: Revision,
+    ) -> Value {
         json!({
             "resourceType": kind.name,
             "created": format_timestamp(created_ms),

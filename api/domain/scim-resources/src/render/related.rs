@@ -2,7 +2,7 @@
 
 use woad_identity::UserId;
 
-use crate::limits::{MAX_MEMBERS, MAX_DEFAULT_MEMBERS};
+use crate::limits::{MAX_DEFAULT_MEMBERS, MAX_MEMBERS};
 use crate::path::AttributeSlot;
 use crate::projection::Projection;
 use crate::schema::{Attribute, GROUPS, INDIGO_GROUP, INDIGO_USER, ResourceType, Schema, USERS};

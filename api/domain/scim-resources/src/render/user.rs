@@ -3,14 +3,17 @@
 use raft_store_core::{AbortError, StoredRecord};
 use serde_json::{Map, Value, json};
 use woad_identity::UserId;
-use woad_identity::group::EffectiveGroup;
 use woad_identity::aup;
+use woad_identity::group::EffectiveGroup;
 use woad_identity::user::{
-    PostalAddress, Certificate, Email, EnterpriseAttributes, LinkedIdentity, Phone, Photo, ExternalRole, SshKey, UserStatus, User, Users,
+    Certificate, Email, EnterpriseAttributes, ExternalRole, LinkedIdentity, Phone, Photo, PostalAddress, SshKey, User,
+    UserStatus, Users,
 };
 
 use super::authorities::render_authorities;
-use super::{Renderer, RenderedResource, TooManyMembersError, format_timestamp, insert_string, insert_list, insert_object};
+use super::{
+    RenderedResource, Renderer, TooManyMembersError, format_timestamp, insert_list, insert_object, insert_string,
+};
 use crate::schema::{ENTERPRISE_USER, GROUPS, INDIGO_USER, USERS};
 
 impl Renderer<'_> {
@@ -18,7 +21,10 @@ impl Renderer<'_> {
     ///
     /// # Errors
     /// Inner: when the user has too many groups for this response. Outer: when storage fails.
-    pub(crate) fn render_user(&self, stored: &StoredRecord<Users>) -> Result<Result<RenderedResource, TooManyMembersError>, AbortError> {
+    pub(crate) fn render_user(
+        &self,
+        stored: &StoredRecord<Users>,
+    ) -> Result<Result<RenderedResource, TooManyMembersError>, AbortError> {
         let (row, id) = (&stored.row, stored.key.1.to_string());
         let mut revision = stored.revision;
         let mut fields = render_selected_fields(row, |name| self.includes(name))?;

@@ -4,7 +4,8 @@ use super::Schema;
 use super::attribute::Attribute;
 
 const MANAGER: [Attribute; 3] = [
-    Attribute::string("value", "The manager's id: a person's here, or one that the provisioning client knows").case_exact(),
+    Attribute::string("value", "The manager's id: a person's here, or one that the provisioning client knows")
+        .case_exact(),
     Attribute::reference("$ref", &["User"], "The manager's URI; made of the id, where that is like those made here"),
     Attribute::string("displayName", "The manager's name, as the provisioning client gives it"),
 ];

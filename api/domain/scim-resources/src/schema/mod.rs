@@ -13,7 +13,7 @@ pub use config::{SERVICE_PROVIDER_CONFIG, service_provider_config};
 pub use enterprise::ENTERPRISE_USER;
 pub use group::{GROUP, INDIGO_GROUP};
 pub use json::render_schema;
-pub use resource_type::{GROUPS, RESOURCE_TYPE, ResourceType, RESOURCE_TYPES, USERS};
+pub use resource_type::{GROUPS, RESOURCE_TYPE, RESOURCE_TYPES, ResourceType, USERS};
 pub use user::{INDIGO_USER, USER};
 
 /// A SCIM schema.

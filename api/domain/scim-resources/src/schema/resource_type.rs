@@ -7,7 +7,10 @@ use super::{ENTERPRISE_USER, GROUP, INDIGO_GROUP, INDIGO_USER, Schema, USER};
 
 /// The attributes common to all resources (RFC 7643 §3). They belong to no schema.
 static COMMON_ATTRIBUTES: [Attribute; 4] = [
-    Attribute::reference("schemas", &["uri"], "The schemas of the resource").multi_valued().required().always_returned(),
+    Attribute::reference("schemas", &["uri"], "The schemas of the resource")
+        .multi_valued()
+        .required()
+        .always_returned(),
     Attribute::string("id", "Its id, made here").read_only().case_exact().always_returned().unique(),
     Attribute::string("externalId", "The provisioning client's own id of it").case_exact(),
     Attribute::complex("meta", &META, "Of the resource itself").read_only(),

@@ -25,7 +25,8 @@ const EMAILS: [Attribute; 4] = [
 const PHONES: [Attribute; 4] = [
     Attribute::string("value", "The number").required(),
     DISPLAY,
-    Attribute::string("type", "What it is for").with_canonical_values(&["work", "home", "mobile", "fax", "pager", "other"]),
+    Attribute::string("type", "What it is for")
+        .with_canonical_values(&["work", "home", "mobile", "fax", "pager", "other"]),
     PRIMARY,
 ];
 
@@ -96,8 +97,10 @@ pub static USER: Schema = Schema {
         Attribute::complex("phoneNumbers", &PHONES, "Their telephone numbers, at most 10").multi_valued(),
         Attribute::complex("photos", &PHOTOS, "Pictures of them, at most 10").multi_valued(),
         Attribute::complex("addresses", &ADDRESSES, "Their postal addresses, at most 10").multi_valued(),
-        Attribute::complex("roles", &ROLES, "Their roles elsewhere, at most 100; they give no power here").multi_valued(),
-        Attribute::complex("entitlements", &ROLES, "What they are entitled to elsewhere, at most 100; the same").multi_valued(),
+        Attribute::complex("roles", &ROLES, "Their roles elsewhere, at most 100; they give no power here")
+            .multi_valued(),
+        Attribute::complex("entitlements", &ROLES, "What they are entitled to elsewhere, at most 100; the same")
+            .multi_valued(),
         Attribute::complex("groups", &USER_GROUPS, "The groups they are in now; changed at the groups")
             .multi_valued()
             .read_only(),
@@ -128,7 +131,10 @@ const CERTIFICATES: [Attribute; 7] = [
     Attribute::boolean("primary", "Whether it is the one that counts").read_only(),
     Attribute::string("subjectDn", "The subject (RFC 2253)").read_only().case_exact(),
     Attribute::string("issuerDn", "The issuer (RFC 2253)").read_only().case_exact(),
-    Attribute::string("pemEncodedCertificate", "The certificate, where it was given").read_only().case_exact().returned_on_request(),
+    Attribute::string("pemEncodedCertificate", "The certificate, where it was given")
+        .read_only()
+        .case_exact()
+        .returned_on_request(),
     Attribute::string("display", "For people").read_only(),
     Attribute::date_time("created", "When it was added").read_only(),
     Attribute::date_time("lastModified", "When it was changed last").read_only(),

@@ -2,10 +2,10 @@
 
 mod organisations;
 mod policies;
-mod subscriptions;
 mod reports;
 mod reviews;
 mod roles;
+mod subscriptions;
 
 use woad_admin_api::authorization as api;
 

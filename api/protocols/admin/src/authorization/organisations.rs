@@ -3,7 +3,7 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_authorization::organisation::{self, SetOrganisationRequest, OrganisationView};
+use woad_authorization::organisation::{self, OrganisationView, SetOrganisationRequest};
 use woad_http::Problem;
 
 use crate::call::{AdminCall, bad_request};

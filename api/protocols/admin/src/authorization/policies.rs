@@ -3,7 +3,9 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use woad_authorization::policy::{self, PolicyChange, ValidatedPolicyChange, PolicySetFiles, EvaluationRequest, PolicyVersionView};
+use woad_authorization::policy::{
+    self, EvaluationRequest, PolicyChange, PolicySetFiles, PolicyVersionView, ValidatedPolicyChange,
+};
 use woad_authorization::report::{PolicySimulation, ReportTable};
 use woad_http::{Problem, run_blocking};
 use woad_identity::DomainError;
@@ -40,17 +42,25 @@ pub(super) struct DryRunPoliciesRequest {
 
 pub(super) async fn show(call: AdminCall) -> Result<Json<PolicySetFiles>, Problem> {
     let version = call.query_param("version").map(|_| call.number_query_param("version", 0)).transpose()?;
-    call.read_in_realm(|view, realm| PolicySetFiles::read(view, realm, call.path_param(1), version, &call.caller)).await.map(Json)
+    call.read_in_realm(|view, realm| PolicySetFiles::read(view, realm, call.path_param(1), version, &call.caller))
+        .await
+        .map(Json)
 }
 
 pub(super) async fn list_versions(call: AdminCall) -> Result<Json<ListPolicyVersionsResponse>, Problem> {
     Ok(Json(ListPolicyVersionsResponse {
-        versions: call.read_in_realm(|view, realm| policy::list_versions(view, realm, call.path_param(1), &call.caller)).await?,
+        versions: call
+            .read_in_realm(|view, realm| policy::list_versions(view, realm, call.path_param(1), &call.caller))
+            .await?,
     }))
 }
 
 async fn validate_change(call: &ClusterCall, change: &PolicyChange) -> Result<ValidatedPolicyChange, Problem> {
-    let before = call.read_in_realm(|view, realm| PolicySetFiles::read_for_change(view, realm, call.path_param(1), change, &call.caller)).await?;
+    let before = call
+        .read_in_realm(|view, realm| {
+            PolicySetFiles::read_for_change(view, realm, call.path_param(1), change, &call.caller)
+        })
+        .await?;
     Ok(run_blocking(|| change.validate(before)).map_err(DomainError::from)?)
 }
 
@@ -68,6 +78,8 @@ pub(super) async fn save(call: AdminCall<PolicyChange>) -> Result<Json<SavePolic
 pub(super) async fn dry_run(call: AdminCall<DryRunPoliciesRequest>) -> Result<Json<ReportTable>, Problem> {
     let checked = validate_change(&call, &call.body.change).await?;
     call.read_in_realm(|view, realm| checked.validate_entities(view, realm, call.path_param(1))).await?;
-    let simulation = run_blocking(|| PolicySimulation::new(checked, &call.body.questions)).map_err(DomainError::from)?;
-    build_page(&call, simulation.start(&call.realm_id()?, call.path_param(1), call.query_param("after"), &call.caller)).await
+    let simulation =
+        run_blocking(|| PolicySimulation::new(checked, &call.body.questions)).map_err(DomainError::from)?;
+    build_page(&call, simulation.start(&call.realm_id()?, call.path_param(1), call.query_param("after"), &call.caller))
+        .await
 }

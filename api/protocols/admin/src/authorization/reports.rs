@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::Json;
 use woad_admin_api::authorization::{REPORT, SimulateScopePolicyRequest};
-use woad_authorization::report::{self, ReportParameters, RunningReport, ReportTable};
+use woad_authorization::report::{self, ReportParameters, ReportTable, RunningReport};
 use woad_http::{Problem, run_in_steps};
 use woad_identity::policy::PolicyId;
 
@@ -18,18 +18,27 @@ const MAX_PAGE_DURATION: Duration = Duration::from_secs(20);
 
 /// Computes the next page of a report.
 pub(super) async fn build_page(call: &ClusterCall, mut report: RunningReport) -> Result<Json<ReportTable>, Problem> {
-    run_in_steps::<Problem>(&call.running.services.store, &call.request, MAX_PAGE_DURATION, |view| Ok(report.step(view, MAX_ROWS)?))
-        .await?;
+    run_in_steps::<Problem>(&call.running.services.store, &call.request, MAX_PAGE_DURATION, |view| {
+        Ok(report.step(view, MAX_ROWS)?)
+    })
+    .await?;
     Ok(Json(report.into_table()))
 }
 
 pub(super) async fn show(call: AdminCall) -> Result<Json<ReportTable>, Problem> {
-    let parameters: ReportParameters = REPORT.query.iter().filter_map(|name| Some((*name, call.query_param(name)?))).collect();
-    build_page(&call, call.read_in_realm(|view, realm| report::start(view, realm, call.path_param(1), &parameters, &call.caller)).await?)
-        .await
+    let parameters: ReportParameters =
+        REPORT.query.iter().filter_map(|name| Some((*name, call.query_param(name)?))).collect();
+    build_page(
+        &call,
+        call.read_in_realm(|view, realm| report::start(view, realm, call.path_param(1), &parameters, &call.caller))
+            .await?,
+    )
+    .await
 }
 
-pub(super) async fn dry_run_scope_policy(call: AdminCall<SimulateScopePolicyRequest>) -> Result<Json<ReportTable>, Problem> {
+pub(super) async fn dry_run_scope_policy(
+    call: AdminCall<SimulateScopePolicyRequest>,
+) -> Result<Json<ReportTable>, Problem> {
     let SimulateScopePolicyRequest { without, with } = &call.body;
     if without.is_none() && with.is_none() {
         return Err(bad_request("Specify a policy in `with`, a policy ID in `without`, or both"));

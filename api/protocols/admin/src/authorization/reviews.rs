@@ -3,13 +3,13 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::authorization::{ExtendReviewRequest, DecideReviewRequest};
-use woad_authorization::review::{self, CreateAccessReviewRequest, AccessReviewView};
+use woad_admin_api::authorization::{DecideReviewRequest, ExtendReviewRequest};
+use woad_authorization::review::{self, AccessReviewView, CreateAccessReviewRequest};
 use woad_authorization::{resolve_holder, role};
 use woad_http::Problem;
 
-use crate::responses::CreatedResponse;
 use crate::call::{AdminCall, ClusterCall, not_found};
+use crate::responses::CreatedResponse;
 
 /// The access reviews of a realm, newest first.
 #[derive(Serialize, JsonSchema)]
@@ -26,10 +26,14 @@ pub(super) struct CreateAccessReviewResponse {
 }
 
 pub(super) async fn list(call: AdminCall) -> Result<Json<ListAccessReviewsResponse>, Problem> {
-    Ok(Json(ListAccessReviewsResponse { reviews: call.read_in_realm(|view, realm| review::list(view, realm, &call.caller)).await? }))
+    Ok(Json(ListAccessReviewsResponse {
+        reviews: call.read_in_realm(|view, realm| review::list(view, realm, &call.caller)).await?,
+    }))
 }
 
-pub(super) async fn create(call: AdminCall<CreateAccessReviewRequest>) -> Result<CreatedResponse<CreateAccessReviewResponse>, Problem> {
+pub(super) async fn create(
+    call: AdminCall<CreateAccessReviewRequest>,
+) -> Result<CreatedResponse<CreateAccessReviewResponse>, Problem> {
     let id = call.write_in_realm(|tx, realm| review::create(tx, realm, &call.body, &call.caller)).await?;
     Ok(CreatedResponse { location: None, replayed: false, body: CreateAccessReviewResponse { id } })
 }

@@ -5,7 +5,7 @@ use raft_store_core::Tx;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::authorization::AssignRoleRequest;
-use woad_authorization::role::{self, GrantOutcome, RoleProposalView, RoleSettings, RoleName, ApplicationRoleView};
+use woad_authorization::role::{self, ApplicationRoleView, GrantOutcome, RoleName, RoleProposalView, RoleSettings};
 use woad_authorization::{AuthorizationResult, resolve_holder};
 use woad_http::Problem;
 use woad_identity::RealmId;
@@ -36,7 +36,9 @@ pub(super) struct GrantApplicationRoleResponse {
 }
 
 pub(super) async fn list(call: AdminCall) -> Result<Json<ListApplicationRolesResponse>, Problem> {
-    let roles = call.read_in_realm(|view, realm| role::list(view, realm, call.query_param("application"), &call.caller)).await?;
+    let roles = call
+        .read_in_realm(|view, realm| role::list(view, realm, call.query_param("application"), &call.caller))
+        .await?;
     Ok(Json(ListApplicationRolesResponse { roles }))
 }
 
@@ -53,7 +55,8 @@ pub(super) async fn delete(call: AdminCall) -> Result<(), Problem> {
 pub(super) async fn grant(call: AdminCall<AssignRoleRequest>) -> Result<Json<GrantApplicationRoleResponse>, Problem> {
     let AssignRoleRequest { role, user, group, starts_ms, ends_ms } = &call.body;
     // Zero means "never" in stored records, so an end time in the past must not become zero.
-    let validity = MembershipPeriod { starts_ms: starts_ms.unwrap_or_default(), ends_ms: ends_ms.map_or(0, |end| end.max(1)) };
+    let validity =
+        MembershipPeriod { starts_ms: starts_ms.unwrap_or_default(), ends_ms: ends_ms.map_or(0, |end| end.max(1)) };
     let outcome = call.write_in_realm(|tx, realm| {
         let holder = resolve_holder(tx, realm, (user.as_deref(), group.as_deref()), &call.caller)?;
         role::grant(tx, realm, (&role::parse_name(role)?, holder), validity, &call.caller)
@@ -79,7 +82,9 @@ pub(super) async fn revoke(call: AdminCall) -> Result<(), Problem> {
 }
 
 pub(super) async fn list_proposals(call: AdminCall) -> Result<Json<ListRoleProposalsResponse>, Problem> {
-    Ok(Json(ListRoleProposalsResponse { proposals: call.read_in_realm(|view, realm| role::list_proposals(view, realm, &call.caller)).await? }))
+    Ok(Json(ListRoleProposalsResponse {
+        proposals: call.read_in_realm(|view, realm| role::list_proposals(view, realm, &call.caller)).await?,
+    }))
 }
 
 pub(super) async fn approve(call: AdminCall) -> Result<(), Problem> {

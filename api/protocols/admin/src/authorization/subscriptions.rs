@@ -3,7 +3,7 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_events::{SetSubscriptionRequest, SubscriptionView, EnableSubscriptionRequest};
+use woad_events::{EnableSubscriptionRequest, SetSubscriptionRequest, SubscriptionView};
 use woad_http::Problem;
 
 use crate::call::AdminCall;
@@ -24,13 +24,17 @@ pub(super) struct SetSubscriptionResponse {
 }
 
 pub(super) async fn list(call: AdminCall) -> Result<Json<ListSubscriptionsResponse>, Problem> {
-    Ok(Json(ListSubscriptionsResponse { receivers: call.read_in_realm(|view, realm| woad_events::list(view, realm, &call.caller)).await? }))
+    Ok(Json(ListSubscriptionsResponse {
+        receivers: call.read_in_realm(|view, realm| woad_events::list(view, realm, &call.caller)).await?,
+    }))
 }
 
 pub(super) async fn set(call: AdminCall<SetSubscriptionRequest>) -> Result<Json<SetSubscriptionResponse>, Problem> {
     let random = call.random_bytes()?;
     let key = call
-        .write_in_realm(|tx, realm| woad_events::set(tx, realm, (call.path_param(1), &call.body), &random, &call.caller))
+        .write_in_realm(|tx, realm| {
+            woad_events::set(tx, realm, (call.path_param(1), &call.body), &random, &call.caller)
+        })
         .await?;
     Ok(Json(SetSubscriptionResponse { key: key.map(|key| key.to_string()) }))
 }

@@ -47,7 +47,9 @@ pub(crate) struct ListNodeBinariesResponse {
 
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ListNodeBinariesResponse>, Problem> {
     let responses = query_all_members(&*call.running.control, NodeQuery::Binary).await.into_iter();
-    Ok(Json(ListNodeBinariesResponse { nodes: responses.map(|(node, program)| NodeBinaryView { node, program }).collect() }))
+    Ok(Json(ListNodeBinariesResponse {
+        nodes: responses.map(|(node, program)| NodeBinaryView { node, program }).collect(),
+    }))
 }
 
 /// A node's reply to a restart request.
@@ -77,7 +79,8 @@ pub(crate) async fn restart(call: AdminCall) -> Result<Json<RestartNodeResponse>
     match reply {
         Some(RestartReply::Restarts(true)) => Ok(Json(RestartNodeResponse { node })),
         Some(RestartReply::Refused(reason)) => {
-            let reason = format!("node {node} was not restarted, because the installed binary would not start: {reason}");
+            let reason =
+                format!("node {node} was not restarted, because the installed binary would not start: {reason}");
             Err(Problem::new(StatusCode::CONFLICT, reason).with_kind("would-not-start"))
         }
         _ => {

@@ -2,7 +2,7 @@
 
 use axum::Json;
 use data_encoding::HEXLOWER;
-use raft_store_core::agreement::{AgreementStatus, RoundParticipant, StateHash, AgreementRound, evaluate_replica};
+use raft_store_core::agreement::{AgreementRound, AgreementStatus, RoundParticipant, StateHash, evaluate_replica};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::Problem;

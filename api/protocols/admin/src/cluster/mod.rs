@@ -1,11 +1,11 @@
 //! Handlers for cluster membership, key rotation and upgrades.
 
-pub(crate) mod consistency;
-pub(crate) mod broadcast;
-pub(crate) mod stats;
 pub(crate) mod binaries;
+pub(crate) mod broadcast;
+pub(crate) mod consistency;
 pub(crate) mod reverted;
 pub(crate) mod roles;
+pub(crate) mod stats;
 pub(crate) mod status;
 pub(crate) mod support;
 
@@ -17,13 +17,13 @@ use raft_store_core::cluster::{ClusterError, JoinOptions};
 use raft_store_core::{ClusterLevel, NodeId};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::cluster::{JoinClusterRequest, CreateJoinTokenRequest, TransferLeadershipRequest};
+use woad_admin_api::cluster::{CreateJoinTokenRequest, JoinClusterRequest, TransferLeadershipRequest};
 use woad_http::Problem;
 
 use crate::AdminState;
-use crate::responses::{RecoveryBundleResponse, CreatedResponse, OptionalResponse};
 use crate::call::{AdminCall, NodeCall, bad_request, not_found};
 use crate::lifecycle::ClusterInitError;
+use crate::responses::{CreatedResponse, OptionalResponse, RecoveryBundleResponse};
 
 /// Default lifetime of a join token: long enough to copy it to a host and start a node there.
 const DEFAULT_TOKEN_SECONDS: u64 = 3600;
@@ -67,9 +67,14 @@ pub(crate) struct JoinClusterResponse {
     cluster_id: String,
 }
 
-pub(crate) async fn join(admin: AdminState, call: NodeCall, body: JoinClusterRequest) -> Result<Json<JoinClusterResponse>, Problem> {
+pub(crate) async fn join(
+    admin: AdminState,
+    call: NodeCall,
+    body: JoinClusterRequest,
+) -> Result<Json<JoinClusterResponse>, Problem> {
     admin.lifecycle.join(body.token.0).await?;
-    let running = admin.lifecycle.running().ok_or_else(|| ClusterInitError::Failed("the node is stopping".to_owned()))?;
+    let running =
+        admin.lifecycle.running().ok_or_else(|| ClusterInitError::Failed("the node is stopping".to_owned()))?;
     let status = running.control.status();
     tracing::info!(node = status.node.0, by = call.caller.name(), "cluster joined");
     Ok(Json(JoinClusterResponse { node: status.node.0, cluster_id: status.cluster_id }))
@@ -95,14 +100,18 @@ pub(crate) struct JoinTokenView {
     expires_ms: u64,
 }
 
-pub(crate) async fn create_join_token(call: AdminCall<CreateJoinTokenRequest>) -> Result<CreatedResponse<JoinTokenView>, Problem> {
+pub(crate) async fn create_join_token(
+    call: AdminCall<CreateJoinTokenRequest>,
+) -> Result<CreatedResponse<JoinTokenView>, Problem> {
     let seconds = call.body.valid_seconds.unwrap_or(DEFAULT_TOKEN_SECONDS);
     if !(MIN_TOKEN_SECONDS..=MAX_TOKEN_SECONDS).contains(&seconds) {
         return Err(bad_request(format!("valid_seconds must be between {MIN_TOKEN_SECONDS} and {MAX_TOKEN_SECONDS}")));
     }
     let lifetime = Duration::from_secs(seconds);
-    let new_node = JoinOptions { read_replica: call.body.reader.unwrap_or_default(), replaces: call.body.replaces.map(NodeId) };
-    let created = call.running.control.create_join_token(&call.request, lifetime, new_node).await.map_err(to_problem)?;
+    let new_node =
+        JoinOptions { read_replica: call.body.reader.unwrap_or_default(), replaces: call.body.replaces.map(NodeId) };
+    let created =
+        call.running.control.create_join_token(&call.request, lifetime, new_node).await.map_err(to_problem)?;
     let body = JoinTokenView { token: created.token, expires_ms: created.expires.0 };
     Ok(CreatedResponse { location: None, replayed: false, body })
 }
@@ -166,7 +175,9 @@ pub(crate) struct TransferLeadershipResponse {
     leader: u64,
 }
 
-pub(crate) async fn transfer_leadership(call: AdminCall<TransferLeadershipRequest>) -> Result<Json<TransferLeadershipResponse>, Problem> {
+pub(crate) async fn transfer_leadership(
+    call: AdminCall<TransferLeadershipRequest>,
+) -> Result<Json<TransferLeadershipResponse>, Problem> {
     let to = call.body.to.map(NodeId);
     let leader = call.running.control.transfer_leadership(&call.request, to).await.map_err(to_problem)?;
     tracing::info!(leader = leader.0, by = call.caller.name(), "leadership transferred");
@@ -196,7 +207,8 @@ pub(crate) struct UpgradePlanView {
 
 pub(crate) async fn plan_upgrade(call: AdminCall) -> Result<Json<UpgradePlanView>, Problem> {
     let plan = call.running.control.upgrade_plan();
-    let next = (plan.level + 1..=plan.newest).map(|level| ClusterLevelView { level, brings: ClusterLevel(level).feature_summary() });
+    let next = (plan.level + 1..=plan.newest)
+        .map(|level| ClusterLevelView { level, brings: ClusterLevel(level).feature_summary() });
     Ok(Json(UpgradePlanView {
         level: plan.level,
         possible: plan.possible,

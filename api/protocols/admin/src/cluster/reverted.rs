@@ -53,7 +53,8 @@ fn parse_cursor(text: &str) -> Option<RevertedKey> {
 
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRevertedRestrictionsResponse>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let cursor = |text| parse_cursor(text).ok_or_else(|| bad_request("after must be the value of next in an earlier page"));
+    let cursor =
+        |text| parse_cursor(text).ok_or_else(|| bad_request("after must be the value of next in an earlier page"));
     let after = call.query_param("after").map(cursor).transpose()?;
     let found = call.read(|view| Ok(restore::list_reverted(view, after.as_ref(), count, &call.caller)?)).await?;
     let last = found.last().filter(|_| found.len() == count).map(|(stored, _)| &stored.key);

@@ -30,5 +30,7 @@ pub(crate) struct ClusterStatsView {
 
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatsView>, Problem> {
     let responses = query_all_members(&*call.running.control, NodeQuery::Stats).await.into_iter();
-    Ok(Json(ClusterStatsView { nodes: responses.map(|(node, stats)| NodeStatsView { node, figures: stats }).collect() }))
+    Ok(Json(ClusterStatsView {
+        nodes: responses.map(|(node, stats)| NodeStatsView { node, figures: stats }).collect(),
+    }))
 }

@@ -138,7 +138,10 @@ pub(crate) struct ClusterStatusView {
 }
 
 /// Returns the realms that browsers cannot reach at the port where this node requests a client certificate.
-fn find_unreachable_certificate_logins(call: &AdminCall, view: &View<'_>) -> Result<Vec<UnreachableCertificateLoginView>, AbortError> {
+fn find_unreachable_certificate_logins(
+    call: &AdminCall,
+    view: &View<'_>,
+) -> Result<Vec<UnreachableCertificateLoginView>, AbortError> {
     let Some(certificates) = &call.running.services.certificates else { return Ok(Vec::new()) };
     let finding = |realm: &StoredRecord<Realms>| {
         let (port, id) = (certificates.unreachable_port(&realm.row)?, &realm.key);
@@ -156,7 +159,8 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Pro
     let held = call.read_at(Freshness::Local, |view| Ok(restore::count_held_end_dates(view, MAX_COUNTED)?)).await;
     let held_end_dates = held.unwrap_or_default();
     let reverted = call.read_at(Freshness::Local, |view| Ok(restore::count_reverted(view, MAX_COUNTED)?)).await;
-    let without_certificates = call.read_at(Freshness::Local, |view| Ok(find_unreachable_certificate_logins(&call, view)?)).await;
+    let without_certificates =
+        call.read_at(Freshness::Local, |view| Ok(find_unreachable_certificate_logins(&call, view)?)).await;
     let members = status.members.into_iter().map(|member| ClusterMemberView {
         id: member.id.0,
         peer_address: member.peer_address,

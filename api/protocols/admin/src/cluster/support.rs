@@ -80,6 +80,10 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<SupportBundleResponse>,
             *metrics.entry(node.0).or_default() += &text;
         }
     }
-    let nodes = reports.map(|(node, report)| NodeSupportView { node, report, metrics: metrics.remove(&node).unwrap_or_default() });
+    let nodes = reports.map(|(node, report)| NodeSupportView {
+        node,
+        report,
+        metrics: metrics.remove(&node).unwrap_or_default(),
+    });
     Ok(Json(SupportBundleResponse { nodes: nodes.collect() }))
 }

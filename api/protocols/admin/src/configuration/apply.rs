@@ -2,20 +2,31 @@
 
 use http::StatusCode;
 use raft_store_core::{AbortError, Tx, TxDecision};
-use woad_admin_api::configuration::{ApplyConfigResponse, ConfigItemsRequest, PlanRejection, DesiredItem};
+use woad_admin_api::configuration::{ApplyConfigResponse, ConfigItemsRequest, DesiredItem, PlanRejection};
 use woad_http::Problem;
 use woad_identity::access::Permission;
 use woad_identity::applied_config;
 use woad_identity::step::HandlerError;
 
-use super::item::{ConfigContext, StoredItem, ConfigResult, compute_fingerprint};
-use super::plan::{find_unchanged, validate_item_count, to_rejection};
+use super::item::{ConfigContext, ConfigResult, StoredItem, compute_fingerprint};
+use super::plan::{find_unchanged, to_rejection, validate_item_count};
 use super::section::{self, PreparedInput};
 
 const OUTDATED: &str = "The item was changed after the plan was made: plan again";
 
-fn record_applied(tx: &mut Tx<'_>, context: &ConfigContext, desired: &DesiredItem, item: Option<&StoredItem>) -> Result<(), AbortError> {
-    applied_config::record(tx, &context.realm, (desired.section.name(), &desired.name), item.map(StoredItem::to_applied), &context.caller)
+fn record_applied(
+    tx: &mut Tx<'_>,
+    context: &ConfigContext,
+    desired: &DesiredItem,
+    item: Option<&StoredItem>,
+) -> Result<(), AbortError> {
+    applied_config::record(
+        tx,
+        &context.realm,
+        (desired.section.name(), &desired.name),
+        item.map(StoredItem::to_applied),
+        &context.caller,
+    )
 }
 
 enum WriteOutcome {
@@ -25,7 +36,12 @@ enum WriteOutcome {
     Rejected(PlanRejection),
 }
 
-fn write_item(tx: &mut Tx<'_>, context: &ConfigContext, desired: &DesiredItem, prepared: &PreparedInput) -> ConfigResult<WriteOutcome> {
+fn write_item(
+    tx: &mut Tx<'_>,
+    context: &ConfigContext,
+    desired: &DesiredItem,
+    prepared: &PreparedInput,
+) -> ConfigResult<WriteOutcome> {
     let old = section::read_existing(tx, context, desired)?;
     let written = section::write(tx, context, desired, old.as_ref(), prepared)?;
     let new = section::read(tx, context, desired.section, &desired.name)?;
@@ -53,7 +69,9 @@ async fn apply_item(context: &ConfigContext, desired: &DesiredItem) -> Result<Op
         Ok(WriteOutcome::Changed) => Ok(TxDecision::Commit(WriteOutcome::Changed)),
         // The write may have replaced a record with an equal one and added audit events, so discard it.
         Ok(other) => Ok(TxDecision::NoWrite(other)),
-        Err(HandlerError::Response(problem)) => Ok(TxDecision::NoWrite(WriteOutcome::Rejected(to_rejection(desired, &problem)))),
+        Err(HandlerError::Response(problem)) => {
+            Ok(TxDecision::NoWrite(WriteOutcome::Rejected(to_rejection(desired, &problem))))
+        }
         Err(HandlerError::Abort(abort)) => Err(abort),
     });
     let unchanged = match result.await?.value {
@@ -80,7 +98,8 @@ pub(super) async fn apply(context: &ConfigContext, items: &ConfigItemsRequest) -
         for desired in &items.items {
             // An item that has a plan step may differ only after an earlier step has renamed a group.
             let item = if desired.seen.is_some() { None } else { find_unchanged(tx, context, desired)? };
-            is_unchanged.push(item.map(|item| record_applied(tx, context, desired, Some(&item))).transpose()?.is_some());
+            is_unchanged
+                .push(item.map(|item| record_applied(tx, context, desired, Some(&item))).transpose()?.is_some());
         }
         Ok(is_unchanged)
     });

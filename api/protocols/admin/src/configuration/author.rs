@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use raft_store_core::{Read, View};
 use serde_json::Value;
-use woad_admin_api::configuration::{FieldDifference, SectionFormat, ConfigSection};
+use woad_admin_api::configuration::{ConfigSection, FieldDifference, SectionFormat};
 use woad_http::{Problem, run_in_steps};
 use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::audit::{AuditEventBody, AuditFilter};
@@ -57,8 +57,11 @@ impl AuthorLookup {
             ConfigSection::ExchangePolicies => "exchange_policy",
             ConfigSection::RulesOfUse => "rules",
         };
-        let change_verbs = ["create", "update", "delete", "move", "enable", "disable", "rotate_secret", "define", "save"];
-        kind == section_kind && change_verbs.contains(&verb) && (self.section.format() != SectionFormat::Named || body.object == self.object)
+        let change_verbs =
+            ["create", "update", "delete", "move", "enable", "disable", "rotate_secret", "define", "save"];
+        kind == section_kind
+            && change_verbs.contains(&verb)
+            && (self.section.format() != SectionFormat::Named || body.object == self.object)
     }
 }
 
@@ -95,7 +98,8 @@ pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], 
             }
         }
         (before, scanned) = (found.next, scanned + EVENTS_PER_STEP as u64);
-        is_complete = before.is_none_or(|next| next <= since + 1) || lookups.iter().all(|lookup| lookup.last_change.is_some());
+        is_complete =
+            before.is_none_or(|next| next <= since + 1) || lookups.iter().all(|lookup| lookup.last_change.is_some());
         Ok(!is_complete && scanned < MAX_EVENTS)
     };
     run_in_steps::<Problem>(&context.services.store, &context.renewed_request(), MAX_SEARCH_DURATION, step).await?;

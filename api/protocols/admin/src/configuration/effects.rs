@@ -2,13 +2,13 @@
 
 use raft_store_core::{Read as _, Tx, View};
 use serde_json::Value;
-use woad_admin_api::configuration::{PlanAction, FieldDifference, ConfigSection, PlanStep};
+use woad_admin_api::configuration::{ConfigSection, FieldDifference, PlanAction, PlanStep};
 use woad_authorization::role;
 use woad_identity::group::GroupList;
-use woad_identity::references::{OnDelete, ReferrerKind, Referrers, ReferenceTarget};
+use woad_identity::references::{OnDelete, ReferenceTarget, ReferrerKind, Referrers};
 use woad_identity::{GroupId, aup};
 
-use super::item::{ConfigContext, StoredItem, ConfigResult};
+use super::item::{ConfigContext, ConfigResult, StoredItem};
 use super::section::GROUP_NAME;
 
 /// Maximum number of group members to count.
@@ -25,15 +25,22 @@ fn split_entries(value: &Value) -> Vec<&str> {
 
 fn describe_members(view: &View<'_>, context: &ConfigContext, group: &str) -> ConfigResult<String> {
     let access = context.authorize_read(view)?;
-    let members =
-        access.group_by_full_name(group)?.map(|group| access.members(group.key.1, None, MAX_COUNTED + 1)).transpose()?;
+    let members = access
+        .group_by_full_name(group)?
+        .map(|group| access.members(group.key.1, None, MAX_COUNTED + 1))
+        .transpose()?;
     Ok(match members.map_or(0, |members| members.len()) {
         count @ 0..=MAX_COUNTED => format!("the members of {group} ({count})"),
         _ => format!("the members of {group} (over {MAX_COUNTED})"),
     })
 }
 
-fn describe_deletion(view: &View<'_>, context: &ConfigContext, step: &PlanStep, old: &StoredItem) -> ConfigResult<Vec<String>> {
+fn describe_deletion(
+    view: &View<'_>,
+    context: &ConfigContext,
+    step: &PlanStep,
+    old: &StoredItem,
+) -> ConfigResult<Vec<String>> {
     let mut effects = Vec::new();
     let target = match step.section {
         ConfigSection::Groups => GroupId::parse(&old.object).ok().map(ReferenceTarget::Group),
@@ -43,7 +50,9 @@ fn describe_deletion(view: &View<'_>, context: &ConfigContext, step: &PlanStep, 
             effects.push("its tokens are revoked, and users lose their sign-in to it and all its roles".to_owned());
             Some(ReferenceTarget::Client(step.name.clone()))
         }
-        ConfigSection::ApplicationPolicies => return Ok(vec!["every decision of this client becomes a denial".to_owned()]),
+        ConfigSection::ApplicationPolicies => {
+            return Ok(vec!["every decision of this client becomes a denial".to_owned()]);
+        }
         ConfigSection::Roles => {
             let role = role::parse_name(&step.name)?;
             let (count, names) = role::list_direct_holders(view, &context.realm, &role, MAX_NAMED, &context.caller)?;
@@ -54,8 +63,11 @@ fn describe_deletion(view: &View<'_>, context: &ConfigContext, step: &PlanStep, 
         _ => None,
     };
     let (mut removed, mut kept) = (Vec::new(), Vec::new());
-    for reference in
-        target.map(|target| ConfigResult::Ok(context.authorize_read(view)?.referrers(&target)?)).transpose()?.into_iter().flatten()
+    for reference in target
+        .map(|target| ConfigResult::Ok(context.authorize_read(view)?.referrers(&target)?))
+        .transpose()?
+        .into_iter()
+        .flatten()
     {
         match (step.section, reference.kind, reference.on_delete()) {
             (ConfigSection::Roles, ReferrerKind::RoleAssignment, _) => {
@@ -72,7 +84,11 @@ fn describe_deletion(view: &View<'_>, context: &ConfigContext, step: &PlanStep, 
 }
 
 /// Describes the effect of adding or removing a scope policy.
-fn describe_scope_policy(view: &View<'_>, context: &ConfigContext, change: &FieldDifference) -> ConfigResult<Option<String>> {
+fn describe_scope_policy(
+    view: &View<'_>,
+    context: &ConfigContext,
+    change: &FieldDifference,
+) -> ConfigResult<Option<String>> {
     let is_added = change.from.is_null();
     let policy = if is_added { &change.to } else { &change.from };
     let field = |name| policy.get(name).and_then(Value::as_str);
@@ -89,7 +105,12 @@ fn describe_scope_policy(view: &View<'_>, context: &ConfigContext, change: &Fiel
     Ok(Some(format!("{users} {verb}: {}", scopes.as_deref().unwrap_or("all scopes"))))
 }
 
-fn describe_change(view: &View<'_>, context: &ConfigContext, section: ConfigSection, change: &FieldDifference) -> ConfigResult<Option<String>> {
+fn describe_change(
+    view: &View<'_>,
+    context: &ConfigContext,
+    section: ConfigSection,
+    change: &FieldDifference,
+) -> ConfigResult<Option<String>> {
     let FieldDifference { field, from, to } = change;
     let (mut removed, remaining) = (split_entries(from), split_entries(to));
     removed.retain(|entry| !remaining.contains(entry));
@@ -108,7 +129,11 @@ fn describe_change(view: &View<'_>, context: &ConfigContext, section: ConfigSect
             let joins = parent
                 .filter(|_| parent != old_parent)
                 .map(|parent| format!(", and join {parent} with its roles and denials"));
-            format!("{} get the new name in their tokens{}", describe_members(view, context, old_name)?, joins.unwrap_or_default())
+            format!(
+                "{} get the new name in their tokens{}",
+                describe_members(view, context, old_name)?,
+                joins.unwrap_or_default()
+            )
         }
         (ConfigSection::IdentityManagers, "group_parent") => {
             "its users move to new groups, without the roles and policies of their current ones".to_owned()
@@ -128,18 +153,23 @@ fn describe_change(view: &View<'_>, context: &ConfigContext, section: ConfigSect
         (ConfigSection::Settings, "passwords_for_administrators_only") if *to == true => {
             "users other than administrators can no longer sign in with a password".to_owned()
         }
-        (ConfigSection::Clients, "disabled") | (ConfigSection::IdentityManagers, "enabled") if *to == true || to == "false" => {
+        (ConfigSection::Clients, "disabled") | (ConfigSection::IdentityManagers, "enabled")
+            if *to == true || to == "false" =>
+        {
             "its users can no longer sign in".to_owned()
         }
         _ if removed.is_empty() => return Ok(None),
         (ConfigSection::Roles, "groups") => {
-            let groups = removed.iter().map(|group| describe_members(view, context, group)).collect::<ConfigResult<Vec<_>>>()?;
+            let groups =
+                removed.iter().map(|group| describe_members(view, context, group)).collect::<ConfigResult<Vec<_>>>()?;
             format!("{} lose the role", groups.join(" and "))
         }
         (ConfigSection::Roles, "includes") => format!("its holders lose: {}", removed.join(", ")),
         (ConfigSection::Clients, "scope") => format!("its tokens lose the scopes: {}", removed.join(" ")),
         (ConfigSection::Clients, "role_audiences") => format!("its tokens lose the roles of: {}", removed.join(", ")),
-        (ConfigSection::IdentityManagers, "group_map") => "its users leave the groups that are no longer mapped".to_owned(),
+        (ConfigSection::IdentityManagers, "group_map") => {
+            "its users leave the groups that are no longer mapped".to_owned()
+        }
         _ => return Ok(None),
     }))
 }
@@ -162,7 +192,12 @@ fn describe_aup(tx: &Tx<'_>, context: &ConfigContext) -> ConfigResult<Option<Str
 }
 
 /// Describes the effects of a step that `tx` has just written. `old` is the item before the step.
-pub(super) fn describe(tx: &Tx<'_>, context: &ConfigContext, step: &PlanStep, old: Option<&StoredItem>) -> ConfigResult<Vec<String>> {
+pub(super) fn describe(
+    tx: &Tx<'_>,
+    context: &ConfigContext,
+    step: &PlanStep,
+    old: Option<&StoredItem>,
+) -> ConfigResult<Vec<String>> {
     match (step.action, old) {
         _ if step.section == ConfigSection::RulesOfUse => Ok(Vec::from_iter(describe_aup(tx, context)?)),
         (PlanAction::Delete, Some(old)) => describe_deletion(tx.unguarded(), context, step, old),

@@ -46,7 +46,8 @@ impl ConfigContext {
         self.load_realm(read)?;
         access::authorize(read, &self.realm, &self.caller, permission)?;
         if read.level() < applied_config::SINCE {
-            let detail = "This operation is available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
+            let detail =
+                "This operation is available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
             return Err(Problem::new(StatusCode::CONFLICT, detail).with_kind("upgrade-not-finalised").into());
         }
         Ok(())
@@ -78,7 +79,10 @@ pub(super) fn compute_digest(value: &impl Serialize) -> u64 {
 
 /// Returns a fingerprint of an item, or of its absence.
 pub(super) fn compute_fingerprint(item: Option<&StoredItem>) -> String {
-    format!("{:016x}", compute_digest(&item.map(StoredItem::to_applied).map(|item| (item.field_digests, item.secrets_ms))))
+    format!(
+        "{:016x}",
+        compute_digest(&item.map(StoredItem::to_applied).map(|item| (item.field_digests, item.secrets_ms)))
+    )
 }
 
 /// Returns the value that a field of this JSON type has when it is omitted.
@@ -104,7 +108,8 @@ pub(super) fn to_non_empty_fields(source: &impl Serialize) -> ItemFields {
 }
 
 pub(super) fn parse_fields<T: DeserializeOwned>(fields: &ItemFields) -> Result<T, Problem> {
-    woad_http::json::parse(&serde_json::to_vec(fields).unwrap_or_default()).map_err(|error| bad_request(error.to_string()))
+    woad_http::json::parse(&serde_json::to_vec(fields).unwrap_or_default())
+        .map_err(|error| bad_request(error.to_string()))
 }
 
 impl StoredItem {

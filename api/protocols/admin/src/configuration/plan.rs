@@ -6,7 +6,8 @@ use http::StatusCode;
 use raft_store_core::{Freshness, Read, Tx, TxDecision, View};
 use serde_json::Value;
 use woad_admin_api::configuration::{
-    PlanAction, FieldDifference, ItemFields, SectionFormat, ConfigItemsRequest, LIST, MAX_ITEMS, ConfigPlan, PlanRejection, ConfigSection, PlanStep, DesiredItem,
+    ConfigItemsRequest, ConfigPlan, ConfigSection, DesiredItem, FieldDifference, ItemFields, LIST, MAX_ITEMS,
+    PlanAction, PlanRejection, PlanStep, SectionFormat,
 };
 use woad_http::Problem;
 use woad_identity::access::Permission;
@@ -15,16 +16,24 @@ use woad_identity::step::{self, HandlerError};
 
 use super::author::{self, AuthorLookup};
 use super::effects;
-use super::item::{ConfigContext, StoredItem, ConfigResult, WriteReport, compute_digest, compute_fingerprint};
+use super::item::{ConfigContext, ConfigResult, StoredItem, WriteReport, compute_digest, compute_fingerprint};
 use super::section::{self, PreparedInput};
 use crate::call::bad_request;
 
 pub(super) fn validate_item_count(items: &ConfigItemsRequest) -> Result<(), Problem> {
-    if items.items.len() > MAX_ITEMS { Err(bad_request(format!("A request can have at most {MAX_ITEMS} items"))) } else { Ok(()) }
+    if items.items.len() > MAX_ITEMS {
+        Err(bad_request(format!("A request can have at most {MAX_ITEMS} items")))
+    } else {
+        Ok(())
+    }
 }
 
 /// Returns the stored item if the files contain exactly what an export would.
-pub(super) fn find_unchanged(read: &impl Read, context: &ConfigContext, desired: &DesiredItem) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn find_unchanged(
+    read: &impl Read,
+    context: &ConfigContext,
+    desired: &DesiredItem,
+) -> ConfigResult<Option<StoredItem>> {
     match section::read(read, context, desired.section, &desired.name) {
         Ok(item) => Ok(item.filter(|item| desired.secrets.is_empty() && Some(&item.fields) == desired.fields.as_ref())),
         Err(HandlerError::Response(_)) => Ok(None),
@@ -36,7 +45,10 @@ pub(super) fn to_rejection(desired: &DesiredItem, problem: &Problem) -> PlanReje
     // These sections refer to groups, clients or realm settings, and are rejected as invalid while those are missing.
     let has_references = matches!(
         desired.section,
-        ConfigSection::Settings | ConfigSection::IdentityManagers | ConfigSection::ExchangePolicies | ConfigSection::ApplicationPolicies
+        ConfigSection::Settings
+            | ConfigSection::IdentityManagers
+            | ConfigSection::ExchangePolicies
+            | ConfigSection::ApplicationPolicies
     ) || problem.detail().contains("certificate_host");
     let is_retryable = problem.status() == StatusCode::NOT_FOUND || desired.fields.is_none() || has_references;
     PlanRejection { detail: problem.detail().to_owned(), may_pass: is_retryable }
@@ -59,16 +71,22 @@ fn diff_fields(section: ConfigSection, old: Option<&ItemFields>, new: Option<&It
         return all.map(|(from, to)| FieldDifference { field: LIST.to_owned(), from, to }).collect();
     }
     let names: BTreeSet<&String> = old.into_iter().chain(new).flat_map(ItemFields::keys).collect();
-    let value = |fields: Option<&ItemFields>, name: &str| fields.and_then(|fields| fields.get(name)).cloned().unwrap_or_default();
-    let all =
-        names.into_iter().map(|name| FieldDifference { field: name.clone(), from: value(old, name), to: value(new, name) });
+    let value = |fields: Option<&ItemFields>, name: &str| {
+        fields.and_then(|fields| fields.get(name)).cloned().unwrap_or_default()
+    };
+    let all = names.into_iter().map(|name| FieldDifference {
+        field: name.clone(),
+        from: value(old, name),
+        to: value(new, name),
+    });
     all.filter(|difference| difference.from != difference.to).collect()
 }
 
 /// Returns whether a step would revert a change made after the last apply.
 pub(super) fn reverts_manual_change(step: &PlanStep, stored: Option<&StoredItem>, applied: &AppliedItem) -> bool {
     let Some(stored) = stored else { return true };
-    let differs = |field: &String| stored.fields.get(field).map(compute_digest).as_ref() != applied.field_digests.get(field);
+    let differs =
+        |field: &String| stored.fields.get(field).map(compute_digest).as_ref() != applied.field_digests.get(field);
     step.changes.iter().any(|difference| differs(&difference.field))
         || (!step.secrets.is_empty() && stored.secrets_ms != applied.secrets_ms)
 }
@@ -93,7 +111,11 @@ pub(super) fn simulate_step(
         Ok((new, written)) => (new, written, None),
         Err(HandlerError::Response(problem)) => {
             let secrets = desired.secrets.keys().cloned().collect();
-            (desired.fields.clone(), WriteReport { secrets, ..WriteReport::default() }, Some(to_rejection(desired, &problem)))
+            (
+                desired.fields.clone(),
+                WriteReport { secrets, ..WriteReport::default() },
+                Some(to_rejection(desired, &problem)),
+            )
         }
         Err(abort) => return Err(abort),
     };
@@ -101,10 +123,15 @@ pub(super) fn simulate_step(
     if let Some(rejection) = &rejection {
         // A permanently rejected value may be a secret in the wrong field, so it is not shown. Settings that the files
         // omit stay unchanged.
-        let is_kept = |difference: &FieldDifference| matches!(section, ConfigSection::Realm | ConfigSection::Settings) && difference.to.is_null();
-        changes.retain(|difference| rejection.may_pass && *section != ConfigSection::IdentityManagers && !is_kept(difference));
+        let is_kept = |difference: &FieldDifference| {
+            matches!(section, ConfigSection::Realm | ConfigSection::Settings) && difference.to.is_null()
+        };
+        changes.retain(|difference| {
+            rejection.may_pass && *section != ConfigSection::IdentityManagers && !is_kept(difference)
+        });
     }
-    for change in changes.iter_mut().filter(|change| *section == ConfigSection::Groups && change.field == section::GROUP_NAME)
+    for change in
+        changes.iter_mut().filter(|change| *section == ConfigSection::Groups && change.field == section::GROUP_NAME)
     {
         change.to = name.as_str().into();
     }
@@ -115,7 +142,8 @@ pub(super) fn simulate_step(
         _ if written.operator_only.is_empty() => return Ok(None),
         _ => PlanAction::Compare,
     };
-    let removed_entries = changes.iter().filter(|difference| section.format() == SectionFormat::List && difference.to.is_null()).count();
+    let removed_entries =
+        changes.iter().filter(|difference| section.format() == SectionFormat::List && difference.to.is_null()).count();
     let mut step = PlanStep {
         section: *section,
         name: name.clone(),
@@ -148,8 +176,9 @@ pub(super) async fn attribute_authors(
     steps: &mut [(PlanStep, String)],
     exported_at: Option<u64>,
 ) -> Result<(), Problem> {
-    let needs_author =
-        |step: &PlanStep| step.by_hand || (!step.applied && (exported_at.is_some() || step.action == PlanAction::Delete));
+    let needs_author = |step: &PlanStep| {
+        step.by_hand || (!step.applied && (exported_at.is_some() || step.action == PlanAction::Delete))
+    };
     let mut steps: Vec<_> =
         steps.iter_mut().filter(|(step, _)| needs_author(step) && step.action != PlanAction::Compare).collect();
     let mut all: Vec<_> = steps
@@ -163,7 +192,9 @@ pub(super) async fn attribute_authors(
         .collect();
     let since = exported_at.filter(|_| steps.iter().all(|(step, _)| !step.by_hand)).unwrap_or_default();
     let is_complete = author::find(context, &mut all, since).await?;
-    for ((step, _), AuthorLookup { last_change: found, .. }) in steps.iter_mut().map(|difference| &mut **difference).zip(all) {
+    for ((step, _), AuthorLookup { last_change: found, .. }) in
+        steps.iter_mut().map(|difference| &mut **difference).zip(all)
+    {
         let is_unknown = !is_complete && step.action != PlanAction::Create;
         step.by_hand |= !step.applied
             && exported_at.is_some_and(|at| found.as_ref().map_or(is_unknown, |(number, ..)| *number > at));

@@ -5,10 +5,13 @@ use axum::Json;
 use bytes::Bytes;
 use http::StatusCode;
 use raft_store_core::Freshness;
-use woad_admin_api::configuration::{APPLY, ApplyConfigResponse, EXPORT, ConfigItemsRequest, PLAN, ConfigSectionPage, ConfigPlan, SIMULATE};
+use woad_admin_api::configuration::{
+    APPLY, ApplyConfigResponse, ConfigItemsRequest, ConfigPlan, ConfigSectionPage, EXPORT, PLAN, SIMULATE,
+};
 use woad_http::form::parse_pairs;
 use woad_http::{
-    TokenLocation, BearerCall, IncomingRequest, Problem, Rejection, RouteRequirement, RequirementKind, Route, Routes, Services, ErrorFormat, json,
+    BearerCall, ErrorFormat, IncomingRequest, Problem, Rejection, RequirementKind, Route, RouteRequirement, Routes,
+    Services, TokenLocation, json,
 };
 use woad_identity::access::Permission;
 
@@ -25,14 +28,19 @@ fn build_operator_context(call: &ClusterCall) -> Result<ConfigContext, Problem> 
 pub(crate) fn add_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
         .with(EXPORT, |call: AdminCall| async move {
-            export::export_page(&build_operator_context(&call)?, call.path_param(1), call.query_param("after")).await.map(Json)
+            export::export_page(&build_operator_context(&call)?, call.path_param(1), call.query_param("after"))
+                .await
+                .map(Json)
         })
-        .with(PLAN, |call: AdminCall<ConfigItemsRequest>| async move { plan::plan(&build_operator_context(&call)?, &call.body).await.map(Json) })
-        .with(
-            SIMULATE,
-            |call: AdminCall<ConfigItemsRequest>| async move { simulate::simulate(&build_operator_context(&call)?, &call.body).await.map(Json) },
-        )
-        .with(APPLY, |call: AdminCall<ConfigItemsRequest>| async move { apply::apply(&build_operator_context(&call)?, &call.body).await.map(Json) })
+        .with(PLAN, |call: AdminCall<ConfigItemsRequest>| async move {
+            plan::plan(&build_operator_context(&call)?, &call.body).await.map(Json)
+        })
+        .with(SIMULATE, |call: AdminCall<ConfigItemsRequest>| async move {
+            simulate::simulate(&build_operator_context(&call)?, &call.body).await.map(Json)
+        })
+        .with(APPLY, |call: AdminCall<ConfigItemsRequest>| async move {
+            apply::apply(&build_operator_context(&call)?, &call.body).await.map(Json)
+        })
 }
 
 /// A configuration request that is authenticated by an access token.
@@ -47,10 +55,15 @@ impl RouteRequirement<Services> for RealmCall {
     const KIND: RequirementKind = RequirementKind::AccessToken;
 
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let mut call = BearerCall::authenticate(services, incoming, TokenLocation::Header, ErrorFormat::Problem).await?;
+        let mut call =
+            BearerCall::authenticate(services, incoming, TokenLocation::Header, ErrorFormat::Problem).await?;
         let (caller, request) = (call.caller(), call.incoming.context.store_request());
-        let mut path =
-            call.incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?.into_iter();
+        let mut path = call
+            .incoming
+            .path_parameters()
+            .await
+            .map_err(|rejection| rejection.respond(ErrorFormat::Problem))?
+            .into_iter();
         if !path.next().is_some_and(|realm_id| realm_id.eq_ignore_ascii_case(call.realm.key.as_str())) {
             return Err(Problem::new(
                 StatusCode::FORBIDDEN,
@@ -65,7 +78,9 @@ impl RouteRequirement<Services> for RealmCall {
         let context = ConfigContext { services: services.clone(), realm: call.realm.key, caller, request };
         if call.incoming.has_body() {
             // Authorize before reading the body: a simulation's body is too large to accept from every token holder.
-            services.view(&context.request, Freshness::Linearizable, |view| context.authorize(view, Permission::Administer)).await?;
+            services
+                .view(&context.request, Freshness::Linearizable, |view| context.authorize(view, Permission::Administer))
+                .await?;
         }
         let body = call::read_body(&mut call.incoming).await?;
         Ok(Self { context, section: path.next().unwrap_or_default(), after, body })

@@ -7,14 +7,15 @@ use http::StatusCode;
 use raft_store_core::{Freshness, Sandbox, TxDecision, View};
 use serde_json::Value;
 use woad_admin_api::configuration::{
-    PlanAction, ConfigItemsRequest, ConfigPlan, RENAMED_FROM, PlanRejection, SIMULATION_TIMEOUT, ConfigSection, PlanStep, DesiredItem,
+    ConfigItemsRequest, ConfigPlan, ConfigSection, DesiredItem, PlanAction, PlanRejection, PlanStep, RENAMED_FROM,
+    SIMULATION_TIMEOUT,
 };
 use woad_http::{Problem, run_blocking};
 use woad_identity::access::Permission;
 use woad_identity::{GroupId, applied_config, client, step};
 
-use super::item::{ConfigContext, StoredItem, ConfigResult, compute_fingerprint};
-use super::plan::{find_unchanged, attribute_authors, simulate_step, reverts_manual_change};
+use super::item::{ConfigContext, ConfigResult, StoredItem, compute_fingerprint};
+use super::plan::{attribute_authors, find_unchanged, reverts_manual_change, simulate_step};
 use super::section::{self, PreparedInput};
 
 /// The state of one item during the simulation.
@@ -33,7 +34,8 @@ impl SimulatedItem<'_> {
     }
 
     fn read(&self, view: &View<'_>, context: &ConfigContext) -> ConfigResult<Option<StoredItem>> {
-        Ok(step::split_abort(section::read(view, context, self.desired.section, &self.desired.name))?.unwrap_or_default())
+        Ok(step::split_abort(section::read(view, context, self.desired.section, &self.desired.name))?
+            .unwrap_or_default())
     }
 
     fn reject(&mut self, detail: String) {
@@ -79,7 +81,12 @@ impl SimulatedItem<'_> {
 
     /// Checks that the group that this item referred to in the initial state has its new name in the final state, or
     /// has been deleted. Renaming its parent changes the name by which the item finds it.
-    fn verify_group(&mut self, [first, last]: [&View<'_>; 2], context: &ConfigContext, listed: &BTreeSet<&str>) -> ConfigResult<()> {
+    fn verify_group(
+        &mut self,
+        [first, last]: [&View<'_>; 2],
+        context: &ConfigContext,
+        listed: &BTreeSet<&str>,
+    ) -> ConfigResult<()> {
         let stored = step::split_abort(section::read_existing(first, context, self.desired))?.unwrap_or_default();
         let Some(id) = stored.and_then(|group| GroupId::parse(&group.object).ok()) else { return Ok(()) };
         let Some(name) = context.authorize_read(last)?.full_name(id)? else { return Ok(()) };
@@ -129,8 +136,11 @@ fn run(
     deadline: Instant,
 ) -> ConfigResult<Vec<(PlanStep, String)>> {
     let mut sandbox = Sandbox::new(view);
-    let mut all: Vec<_> =
-        items.iter().zip(prepared).map(|(wanted, prepared)| SimulatedItem { desired: wanted, prepared, step: None, result: None }).collect();
+    let mut all: Vec<_> = items
+        .iter()
+        .zip(prepared)
+        .map(|(wanted, prepared)| SimulatedItem { desired: wanted, prepared, step: None, result: None })
+        .collect();
     for deletes in [false, true] {
         let mut pending: Vec<_> = all.iter_mut().filter(|item| item.desired.fields.is_none() == deletes).collect();
         loop {
@@ -175,7 +185,8 @@ pub(super) async fn simulate(context: &ConfigContext, items: &ConfigItemsRequest
     for wanted in &items.items {
         prepared.push(section::prepare(context, wanted).await);
     }
-    let simulate = |view: &View<'_>| run_blocking(|| step::split_abort(run(view, context, &items.items, &prepared, deadline)));
+    let simulate =
+        |view: &View<'_>| run_blocking(|| step::split_abort(run(view, context, &items.items, &prepared, deadline)));
     let mut steps = store.view(&context.renewed_request(), Freshness::Linearizable, simulate).await?.value?;
     attribute_authors(context, &mut steps, items.exported_at).await?;
     Ok(ConfigPlan { steps: steps.into_iter().map(|(step, _)| step).collect(), warnings: Vec::new() })
@@ -198,13 +209,18 @@ mod tests {
     async fn a_simulation_stops_at_its_deadline() {
         let realm = TestRealm::new(woad_http::tables());
         let services = Services::new(realm.store(), Metrics::register(&prometheus::Registry::new()).unwrap());
-        let context = ConfigContext { services, realm: vo(), caller: Caller::system(), request: StoreRequest::new("r") };
+        let context =
+            ConfigContext { services, realm: vo(), caller: Caller::system(), request: StoreRequest::new("r") };
         let items = [serde_json::from_value(json!({ "section": "groups", "name": "cms", "fields": {} })).unwrap()];
         let prepared = [section::prepare(&context, &items[0]).await];
-        let run_until =
-            |deadline| realm.memory.with_view(|view| step::split_abort(run(view, &context, &items, &prepared, deadline))).unwrap();
+        let run_until = |deadline| {
+            realm.memory.with_view(|view| step::split_abort(run(view, &context, &items, &prepared, deadline))).unwrap()
+        };
         assert_eq!(run_until(Instant::now() + SIMULATION_TIMEOUT).unwrap().len(), 1);
         assert_eq!(run_until(Instant::now()).unwrap_err().status(), SIMULATION_TIMEOUT_STATUS);
-        assert!(SIMULATION_TIMEOUT + author::MAX_SEARCH_DURATION < RESPONSE_TIMEOUT, "the connection would be closed first");
+        assert!(
+            SIMULATION_TIMEOUT + author::MAX_SEARCH_DURATION < RESPONSE_TIMEOUT,
+            "the connection would be closed first"
+        );
     }
 }

@@ -7,7 +7,7 @@ use serde::Serialize;
 use woad_admin_api::group::MembershipPeriod as WireSpan;
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
-use woad_identity::group::{self, Memberships, MembershipPeriod};
+use woad_identity::group::{self, MembershipPeriod, Memberships};
 use woad_identity::step::TransactionStep;
 use woad_identity::user::{Provenance, User};
 use woad_identity::{GroupId, UserId};
@@ -70,7 +70,8 @@ pub(crate) struct GroupMemberPage {
 
 pub(crate) async fn list_members(call: AdminCall) -> Result<Json<GroupMemberPage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after = call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
+    let after =
+        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
     let page = read_group(&call, |access, group| {
         let found = access.members(group.key.1, after, count)?;
         let next = found.last().filter(|_| found.len() == count).map(|last| last.key.1.to_string());
@@ -108,7 +109,8 @@ pub(crate) async fn add_member(call: AdminCall<WireSpan>) -> Result<Json<AddMemb
         let added = access.membership(user.key.1, group)?.is_none();
         let group_name = access.full_name(group)?.unwrap_or_default();
         let provenance = Provenance::Administrator;
-        let membership = group::add_member(tx, realm, user.key.1, group, validity, provenance, &call.caller).into_result()?;
+        let membership =
+            group::add_member(tx, realm, user.key.1, group, validity, provenance, &call.caller).into_result()?;
         Ok((GroupMemberView::new(&membership, Some(&user.row)), group_name, added))
     });
     let (group, (member, group_name, added)) = added.await?.value;
@@ -169,7 +171,9 @@ pub(crate) async fn add_manager(call: AdminCall) -> Result<Json<GroupManagersRes
     });
     let result = result.await?;
     let ((group, added), realm) = (result.value, call.realm_id()?);
-    let managers = call.read_at(Freshness::AtLeast(result.revision), |view| Ok(load_managers(call.authorize_read(view, &realm)?, group)?));
+    let managers = call.read_at(Freshness::AtLeast(result.revision), |view| {
+        Ok(load_managers(call.authorize_read(view, &realm)?, group)?)
+    });
     Ok(Json(GroupManagersResponse { managers: managers.await?, added: Some(added) }))
 }
 

@@ -3,7 +3,7 @@
 pub(crate) mod members;
 
 use axum::Json;
-use raft_store_core::{AbortError, StoreResponse, Freshness, Read, StoredRecord, Tx, View};
+use raft_store_core::{AbortError, Freshness, Read, StoreResponse, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::group::{CreateGroupRequest, MoveGroupRequest, SHOW, UpdateGroupRequest};
@@ -12,12 +12,12 @@ use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::ReadAccess;
 use woad_identity::group::{self, CreateGroupError, GroupPatch, Groups, NewGroup};
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::user::Label;
 use woad_identity::{DomainError, GroupId, RealmId, UserId};
 
-use crate::responses::CreatedResponse;
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::responses::CreatedResponse;
 use crate::users::{BY_NAME, to_api_part, to_record_parts};
 
 /// Maximum number of groups per page. A group can take several KiB.
@@ -61,7 +61,10 @@ impl GroupRef {
     }
 
     /// Returns the group, or a 404 problem.
-    pub(crate) fn load(&self, access: ReadAccess<'_, impl Read>) -> Result<StoredRecord<Groups>, HandlerError<Problem>> {
+    pub(crate) fn load(
+        &self,
+        access: ReadAccess<'_, impl Read>,
+    ) -> Result<StoredRecord<Groups>, HandlerError<Problem>> {
         Ok(self.find(access)?.ok_or_else(group_not_found)?)
     }
 }
@@ -278,7 +281,9 @@ fn to_create_problem(
     let is_same = |existing: StoredRecord<Groups>| existing.key.1 == id;
     Ok(match error {
         CreateGroupError::NameTaken if body.id.is_none() => rejection.with_code("exists"),
-        CreateGroupError::IdInUse if !access.group_by_full_name(strip_leading_slash(&body.full_name))?.is_some_and(is_same) => {
+        CreateGroupError::IdInUse
+            if !access.group_by_full_name(strip_leading_slash(&body.full_name))?.is_some_and(is_same) =>
+        {
             let rejection = rejection.with_code("id-in-use");
             match access.full_name(id)? {
                 Some(name) => rejection.with_holder(&name),
@@ -301,13 +306,17 @@ pub(crate) struct GroupPage {
 
 pub(crate) async fn list(call: AdminCall) -> Result<Json<GroupPage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after = call.query_param("after").map(GroupId::parse).transpose().map_err(|_| bad_request("after: not a group id"))?;
+    let after =
+        call.query_param("after").map(GroupId::parse).transpose().map_err(|_| bad_request("after: not a group id"))?;
     let page = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
         let found = access.groups(after, count)?;
         let next = found.last().filter(|_| found.len() == count).map(|last| last.key.1.to_string());
-        Ok(GroupPage { groups: found.iter().map(|group| GroupView::from_stored(access, group)).collect::<Result<_, _>>()?, next })
+        Ok(GroupPage {
+            groups: found.iter().map(|group| GroupView::from_stored(access, group)).collect::<Result<_, _>>()?,
+            next,
+        })
     });
     page.await.map(Json)
 }
@@ -328,12 +337,19 @@ pub(crate) struct GroupTreeView {
     groups: Vec<GroupTreeNode>,
 }
 
-fn build_tree(access: ReadAccess<'_, impl Read>, above: Option<GroupId>, remaining: &mut usize) -> Result<Vec<GroupTreeNode>, HandlerError<Problem>> {
+fn build_tree(
+    access: ReadAccess<'_, impl Read>,
+    above: Option<GroupId>,
+    remaining: &mut usize,
+) -> Result<Vec<GroupTreeNode>, HandlerError<Problem>> {
     let mut found = access.subgroups(above)?;
     found.sort_by(|one, other| one.row.name.cmp(&other.row.name));
     *remaining = remaining.checked_sub(found.len()).ok_or_else(|| {
-        Problem::new(http::StatusCode::CONFLICT, format!("More than {MAX_TREE} groups: specify a parent group to list its subtree"))
-            .with_kind("too-many-groups")
+        Problem::new(
+            http::StatusCode::CONFLICT,
+            format!("More than {MAX_TREE} groups: specify a parent group to list its subtree"),
+        )
+        .with_kind("too-many-groups")
     })?;
     let to_node = |group: StoredRecord<Groups>| {
         let id = group.key.1;

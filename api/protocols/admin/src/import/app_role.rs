@@ -5,7 +5,7 @@ use woad_identity::group::MembershipPeriod;
 use woad_identity::role::RoleHolder;
 use woad_identity::text::to_single_line;
 
-use super::{ImportedRecord, ImportError, Importer, reject};
+use super::{ImportError, ImportedRecord, Importer, reject};
 
 /// The import keys of a user and of a group, of which one is set.
 type HolderKeys<'a> = (Option<&'a str>, Option<&'a str>);
@@ -20,10 +20,20 @@ impl Importer<'_, '_, '_> {
     }
 
     pub(super) fn has_app_role(&self, role: &str, holder_keys: HolderKeys<'_>) -> Result<bool, ImportError> {
-        Ok(role::is_assigned(self.tx, &self.realm.key, (&role::parse_name(role)?, self.resolve_holder(holder_keys)?), self.caller)?)
+        Ok(role::is_assigned(
+            self.tx,
+            &self.realm.key,
+            (&role::parse_name(role)?, self.resolve_holder(holder_keys)?),
+            self.caller,
+        )?)
     }
 
-    pub(super) fn import_app_role(&mut self, role: &str, description: &str, includes: &[String]) -> Result<ImportedRecord, ImportError> {
+    pub(super) fn import_app_role(
+        &mut self,
+        role: &str,
+        description: &str,
+        includes: &[String],
+    ) -> Result<ImportedRecord, ImportError> {
         let name = role::parse_name(role)?;
         if !name.application().is_empty() {
             self.resolve_client(name.application())?;
@@ -32,8 +42,10 @@ impl Importer<'_, '_, '_> {
         if self.has_app_role(role, (None, None))? {
             return Err(reject("the realm already has a role with this name"));
         }
-        let (mut imported, mut fields) =
-            (ImportedRecord::default(), RoleSettings { description: to_single_line(description, 512), ..RoleSettings::default() });
+        let (mut imported, mut fields) = (
+            ImportedRecord::default(),
+            RoleSettings { description: to_single_line(description, 512), ..RoleSettings::default() },
+        );
         for other in includes {
             match self.load_imported(&format!("role:{other}")) {
                 Ok(_) => fields.includes.push(other.clone()),
@@ -47,13 +59,24 @@ impl Importer<'_, '_, '_> {
         Ok(imported)
     }
 
-    pub(super) fn import_app_role_holder(&mut self, role: &str, holder_keys: HolderKeys<'_>) -> Result<ImportedRecord, ImportError> {
+    pub(super) fn import_app_role_holder(
+        &mut self,
+        role: &str,
+        holder_keys: HolderKeys<'_>,
+    ) -> Result<ImportedRecord, ImportError> {
         self.load_imported(&format!("role:{role}"))?;
-        let holder = self.resolve_holder(holder_keys)?.ok_or_else(|| reject("it specifies neither a user nor a group"))?;
+        let holder =
+            self.resolve_holder(holder_keys)?.ok_or_else(|| reject("it specifies neither a user nor a group"))?;
         if self.has_app_role(role, holder_keys)? {
             return Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() });
         }
-        role::grant(self.tx, &self.realm.key, (&role::parse_name(role)?, holder), MembershipPeriod::PERMANENT, self.caller)?;
+        role::grant(
+            self.tx,
+            &self.realm.key,
+            (&role::parse_name(role)?, holder),
+            MembershipPeriod::PERMANENT,
+            self.caller,
+        )?;
         Ok(ImportedRecord::default())
     }
 }

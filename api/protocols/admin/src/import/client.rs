@@ -3,10 +3,10 @@
 use woad_admin_api::import::ImportedClient;
 use woad_identity::ClientId;
 use woad_identity::client::{self, registration};
-use woad_identity::import::{self, LedgerEntry, ImportedSecret};
+use woad_identity::import::{self, ImportedSecret, LedgerEntry};
 use woad_identity::step::TransactionStep as _;
 
-use super::{ImportedRecord, ComparisonResult, ImportError, Importer, describe_differences, decode_sha256, reject};
+use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_sha256, describe_differences, reject};
 
 fn parse_client(imported: &ImportedClient) -> Result<import::ImportedClient, ImportError> {
     Ok(import::ImportedClient {
@@ -22,7 +22,11 @@ fn parse_client(imported: &ImportedClient) -> Result<import::ImportedClient, Imp
         dynamically_registered: imported.dynamically_registered,
         created_ms: imported.created_ms,
         last_used_ms: imported.last_used_ms,
-        registration_tokens: imported.registration_tokens.iter().map(|token_hash| decode_sha256(token_hash)).collect::<Result<_, _>>()?,
+        registration_tokens: imported
+            .registration_tokens
+            .iter()
+            .map(|token_hash| decode_sha256(token_hash))
+            .collect::<Result<_, _>>()?,
     })
 }
 
@@ -32,7 +36,11 @@ impl Importer<'_, '_, '_> {
         Ok(ImportedRecord { suspended: imported.disabled, notes, ..ImportedRecord::default() })
     }
 
-    pub(super) fn compare_client(&mut self, imported: &ImportedClient, (key, entry): (&str, LedgerEntry)) -> ComparisonResult {
+    pub(super) fn compare_client(
+        &mut self,
+        imported: &ImportedClient,
+        (key, entry): (&str, LedgerEntry),
+    ) -> ComparisonResult {
         let (imported, disabled) = (parse_client(imported)?, imported.disabled);
         if disabled && !entry.suspended {
             client::set_active(self.tx, &self.realm.key, &imported.id, false, self.caller).into_result()?;
@@ -48,6 +56,8 @@ impl Importer<'_, '_, '_> {
 
     pub(super) fn import_owner(&mut self, user: &str, client: &str) -> Result<ImportedRecord, ImportError> {
         let (user, client) = (self.resolve_user(user)?, self.resolve_client(client)?);
-        ImportedRecord::from_create_result(registration::add_owner(self.tx, &self.realm.key, &client, user, self.caller).into_result())
+        ImportedRecord::from_create_result(
+            registration::add_owner(self.tx, &self.realm.key, &client, user, self.caller).into_result(),
+        )
     }
 }

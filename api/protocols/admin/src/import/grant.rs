@@ -6,7 +6,7 @@ use woad_identity::import::{self, ImportedRefreshToken};
 use woad_identity::scope::ScopeList;
 use woad_identity::step::TransactionStep as _;
 
-use super::{ImportedRecord, ComparisonResult, ImportError, Importer, decode_sha256, reject, note_if_missing};
+use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_sha256, note_if_missing, reject};
 
 fn parse_scopes(grant: &ImportedGrant) -> Result<ScopeList, ImportError> {
     ScopeList::parse(&grant.scope)
@@ -17,7 +17,8 @@ fn parse_scopes(grant: &ImportedGrant) -> Result<ScopeList, ImportError> {
 
 impl Importer<'_, '_, '_> {
     pub(super) fn import_consent(&mut self, grant: &ImportedGrant) -> Result<ImportedRecord, ImportError> {
-        let (user, client, scopes) = (self.resolve_user(&grant.person)?, self.resolve_client(&grant.client)?, parse_scopes(grant)?);
+        let (user, client, scopes) =
+            (self.resolve_user(&grant.person)?, self.resolve_client(&grant.client)?, parse_scopes(grant)?);
         let approved =
             import::create_consent(self.tx, &self.realm.key, (user, &client), (&scopes, grant.expires_ms), self.caller);
         ImportedRecord::from_create_result(approved.into_result())
@@ -34,20 +35,33 @@ impl Importer<'_, '_, '_> {
             issued_ms: grant.issued_ms,
             exchanged: grant.exchanged,
         };
-        ImportedRecord::from_create_result(import::create_refresh_token(self.tx, &self.realm, (&token, user), self.caller).into_result())
+        ImportedRecord::from_create_result(
+            import::create_refresh_token(self.tx, &self.realm, (&token, user), self.caller).into_result(),
+        )
     }
 
     pub(super) fn compare_token(&self, grant: &ImportedGrant) -> ComparisonResult {
-        let is_valid = import::has_refresh_token(self.tx, &self.realm.key, &decode_sha256(&grant.digest)?, self.caller)?;
+        let is_valid =
+            import::has_refresh_token(self.tx, &self.realm.key, &decode_sha256(&grant.digest)?, self.caller)?;
         Ok(note_if_missing(is_valid, "is no longer valid here"))
     }
 
-    pub(super) fn import_pairwise_subject(&mut self, user: &str, sector: &str, subject: &str) -> Result<ImportedRecord, ImportError> {
+    pub(super) fn import_pairwise_subject(
+        &mut self,
+        user: &str,
+        sector: &str,
+        subject: &str,
+    ) -> Result<ImportedRecord, ImportError> {
         let user = self.resolve_user(user)?;
         let id = UserId::parse(subject).ok().filter(|id| id.to_string() == subject);
         let subject = id.ok_or_else(|| reject("the subject is not a lower-case UUID"))?;
-        let recorded =
-            import::set_pairwise_subject(self.tx, (&self.realm.key, &self.ledger), sector, (user, subject), self.caller);
+        let recorded = import::set_pairwise_subject(
+            self.tx,
+            (&self.realm.key, &self.ledger),
+            sector,
+            (user, subject),
+            self.caller,
+        );
         ImportedRecord::from_create_result(recorded.into_result())
     }
 }

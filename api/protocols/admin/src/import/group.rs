@@ -2,11 +2,11 @@
 
 use woad_admin_api::import::ImportedGroup;
 use woad_identity::GroupId;
-use woad_identity::group::{self, NewGroup, MembershipPeriod};
+use woad_identity::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::step::TransactionStep as _;
 use woad_identity::user::Provenance;
 
-use super::{ImportedRecord, ComparisonResult, ImportError, Importer, describe_differences, reject};
+use super::{ComparisonResult, ImportError, ImportedRecord, Importer, describe_differences, reject};
 use crate::users::to_record_parts;
 
 impl Importer<'_, '_, '_> {
@@ -43,7 +43,9 @@ impl Importer<'_, '_, '_> {
 
     pub(super) fn compare_group(&self, imported: &ImportedGroup, id: GroupId) -> ComparisonResult {
         let stored = self.call.authorize_read(self.tx, &self.realm.key)?.group(id)?;
-        Ok(describe_differences(stored.map(|stored| Vec::from_iter((stored.row.name != imported.name).then_some("name")))))
+        Ok(describe_differences(
+            stored.map(|stored| Vec::from_iter((stored.row.name != imported.name).then_some("name"))),
+        ))
     }
 
     pub(super) fn import_membership(
@@ -53,14 +55,18 @@ impl Importer<'_, '_, '_> {
         (starts_ms, ends_ms): (u64, u64),
     ) -> Result<ImportedRecord, ImportError> {
         let (user, group) = (self.resolve_user(user)?, self.resolve_group(group)?);
-        let validity = Some(MembershipPeriod { starts_ms, ends_ms }).filter(|validity| *validity != MembershipPeriod::PERMANENT);
+        let validity =
+            Some(MembershipPeriod { starts_ms, ends_ms }).filter(|validity| *validity != MembershipPeriod::PERMANENT);
         ImportedRecord::from_create_result(
-            group::add_member(self.tx, &self.realm.key, user, group, validity, Provenance::Import, self.caller).into_result(),
+            group::add_member(self.tx, &self.realm.key, user, group, validity, Provenance::Import, self.caller)
+                .into_result(),
         )
     }
 
     pub(super) fn import_manager(&mut self, user: &str, group: &str) -> Result<ImportedRecord, ImportError> {
         let (user, group) = (self.resolve_user(user)?, self.resolve_group(group)?);
-        ImportedRecord::from_create_result(group::add_manager(self.tx, &self.realm.key, group, user, self.caller).into_result())
+        ImportedRecord::from_create_result(
+            group::add_manager(self.tx, &self.realm.key, group, user, self.caller).into_result(),
+        )
     }
 }

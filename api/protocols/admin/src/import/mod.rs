@@ -7,21 +7,22 @@ mod app_role;
 mod client;
 mod grant;
 mod group;
-mod user;
-mod realm;
 mod pending_requests;
+mod realm;
+mod user;
 
 use axum::Json;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use woad_admin_api::import::{
-    EXISTING_PREFIX, ImportRecordsResponse, ImportRecordsRequest, MAX_BATCH_SIZE, ImportOutcome, ImportRecord, ImportStatus, ImportRecordKind, client_key,
+    EXISTING_PREFIX, ImportOutcome, ImportRecord, ImportRecordKind, ImportRecordsRequest, ImportRecordsResponse,
+    ImportStatus, MAX_BATCH_SIZE, client_key,
 };
 use woad_http::Problem;
-use woad_identity::import::{self, LedgerEntry, ImportLedger};
+use woad_identity::import::{self, ImportLedger, LedgerEntry};
 use woad_identity::realm::Realms;
-use woad_identity::step::{self, OperationError, HandlerError};
+use woad_identity::step::{self, HandlerError, OperationError};
 use woad_identity::{Caller, ClientId, DomainError, GroupId, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request};
@@ -86,7 +87,9 @@ impl ImportedRecord {
     /// Converts the result of a step that is rejected with `exists` if the realm already has the same record.
     fn from_create_result<T>(step: Result<T, OperationError>) -> Result<Self, ImportError> {
         match step {
-            Err(OperationError::Rejected(DomainError { code: "exists", .. })) => Ok(Self { already_existed: true, ..Self::default() }),
+            Err(OperationError::Rejected(DomainError { code: "exists", .. })) => {
+                Ok(Self { already_existed: true, ..Self::default() })
+            }
             step => Ok(step.map(|_| Self::default())?),
         }
     }
@@ -136,20 +139,25 @@ impl Importer<'_, '_, '_> {
     /// Returns the ledger entry that an import recorded under this key. This ensures that nothing is attached to an
     /// account that merely has the same ID or name.
     fn load_imported(&self, key: &str) -> Result<LedgerEntry, ImportError> {
-        let missing = || ImportError::Skipped(ImportOutcome { state: ImportStatus::Lacks, notes: vec![key.to_owned()] });
+        let missing =
+            || ImportError::Skipped(ImportOutcome { state: ImportStatus::Lacks, notes: vec![key.to_owned()] });
         self.ledger.get(self.tx, key)?.ok_or_else(missing)
     }
 
     fn resolve_user(&self, key: &str) -> Result<UserId, ImportError> {
         match key.strip_prefix(EXISTING_PREFIX) {
-            Some(name) => Ok(UserRef::parse_lenient(name).load(self.call.authorize_read(self.tx, &self.realm.key)?)?.key.1),
+            Some(name) => {
+                Ok(UserRef::parse_lenient(name).load(self.call.authorize_read(self.tx, &self.realm.key)?)?.key.1)
+            }
             None => Ok(UserId(self.load_imported(key)?.id)),
         }
     }
 
     fn resolve_group(&self, key: &str) -> Result<GroupId, ImportError> {
         match key.strip_prefix(EXISTING_PREFIX) {
-            Some(name) => Ok(GroupRef::parse_lenient(name).load(self.call.authorize_read(self.tx, &self.realm.key)?)?.key.1),
+            Some(name) => {
+                Ok(GroupRef::parse_lenient(name).load(self.call.authorize_read(self.tx, &self.realm.key)?)?.key.1)
+            }
             None => Ok(GroupId(self.load_imported(key)?.id)),
         }
     }
@@ -159,13 +167,19 @@ impl Importer<'_, '_, '_> {
         ClientId::parse(id).map_err(reject)
     }
 
-    fn create_record(&mut self, kind: &ImportRecordKind, password: &user::PreparedPassword) -> Result<ImportedRecord, ImportError> {
+    fn create_record(
+        &mut self,
+        kind: &ImportRecordKind,
+        password: &user::PreparedPassword,
+    ) -> Result<ImportedRecord, ImportError> {
         match kind {
             ImportRecordKind::Key { keystore, signs } => self.import_keystore(keystore, *signs),
             ImportRecordKind::PrivateKey { kid, der, signs } => self.import_private_key(kid, der, *signs),
             ImportRecordKind::Scope(scope) => self.import_scope(scope),
             ImportRecordKind::Rules { rules, since_ms } => self.import_aup(rules, *since_ms),
-            ImportRecordKind::IdentityManager { id, preset, settings } => self.import_identity_source(id, preset, settings),
+            ImportRecordKind::IdentityManager { id, preset, settings } => {
+                self.import_identity_source(id, preset, settings)
+            }
             ImportRecordKind::Group(imported) => self.import_group(imported),
             ImportRecordKind::Person(imported) => self.import_user(imported, password),
             ImportRecordKind::Certificate { person: user, certificate } => self.import_certificate(user, certificate),
@@ -175,34 +189,51 @@ impl Importer<'_, '_, '_> {
                 self.import_membership(user, group, (*starts_ms, *ends_ms))
             }
             ImportRecordKind::Manager { person: user, group } => self.import_manager(user, group),
-            ImportRecordKind::Administrator { person: user } => self.import_authority(user, woad_identity::user::Authority::Administrator),
-            ImportRecordKind::Reader { person: user } => self.import_authority(user, woad_identity::user::Authority::Reader),
+            ImportRecordKind::Administrator { person: user } => {
+                self.import_authority(user, woad_identity::user::Authority::Administrator)
+            }
+            ImportRecordKind::Reader { person: user } => {
+                self.import_authority(user, woad_identity::user::Authority::Reader)
+            }
             ImportRecordKind::Client(imported) => self.import_client(imported),
             ImportRecordKind::Owner { person: user, client } => self.import_owner(user, client),
-            ImportRecordKind::AppRole { role, description, includes } => self.import_app_role(role, description, includes),
+            ImportRecordKind::AppRole { role, description, includes } => {
+                self.import_app_role(role, description, includes)
+            }
             ImportRecordKind::AppRoleHolder { role, person: user, group } => {
                 self.import_app_role_holder(role, (user.as_deref(), group.as_deref()))
             }
             ImportRecordKind::NoPermitAll => self.remove_permit_all_policy(),
             ImportRecordKind::ScopePolicy(policy) => self.import_scope_policy(policy),
             ImportRecordKind::ExchangePolicy(policy) => self.import_exchange_policy(policy),
-            ImportRecordKind::PairwiseSubject { person: user, sector, subject } => self.import_pairwise_subject(user, sector, subject),
+            ImportRecordKind::PairwiseSubject { person: user, sector, subject } => {
+                self.import_pairwise_subject(user, sector, subject)
+            }
             ImportRecordKind::Approval(grant) => self.import_consent(grant),
             ImportRecordKind::RefreshToken(grant) => self.import_refresh_token(grant),
             ImportRecordKind::Application(application) => self.import_registration_request(application),
-            ImportRecordKind::GroupRequest { person: user, group, notes } => self.import_group_request(user, group, notes),
+            ImportRecordKind::GroupRequest { person: user, group, notes } => {
+                self.import_group_request(user, group, notes)
+            }
         }
     }
 
     /// Compares a previously imported record with the realm's copy. Only a suspension at the source still changes the
     /// copy.
-    fn compare(&mut self, record: &ImportRecord, entry: LedgerEntry, password: &user::PreparedPassword) -> ComparisonResult {
+    fn compare(
+        &mut self,
+        record: &ImportRecord,
+        entry: LedgerEntry,
+        password: &user::PreparedPassword,
+    ) -> ComparisonResult {
         match &record.thing {
             ImportRecordKind::Person(imported) => self.compare_user(imported, password, (&record.key, entry)),
             ImportRecordKind::Client(imported) => self.compare_client(imported, (&record.key, entry)),
             ImportRecordKind::RefreshToken(grant) => self.compare_token(grant),
             ImportRecordKind::Group(imported) => self.compare_group(imported, GroupId(entry.id)),
-            ImportRecordKind::AppRole { role, .. } => Ok(note_if_missing(self.has_app_role(role, (None, None))?, "was deleted here")),
+            ImportRecordKind::AppRole { role, .. } => {
+                Ok(note_if_missing(self.has_app_role(role, (None, None))?, "was deleted here"))
+            }
             ImportRecordKind::AppRoleHolder { role, person: user, group } => {
                 Ok(note_if_missing(self.has_app_role(role, (user.as_deref(), group.as_deref()))?, "was removed here"))
             }
@@ -210,13 +241,20 @@ impl Importer<'_, '_, '_> {
         }
     }
 
-    fn import_record(&mut self, record: &ImportRecord, password: &user::PreparedPassword) -> Result<ImportOutcome, ImportError> {
+    fn import_record(
+        &mut self,
+        record: &ImportRecord,
+        password: &user::PreparedPassword,
+    ) -> Result<ImportOutcome, ImportError> {
         if record.key.is_empty() || record.key.starts_with('\0') {
             return Err(reject("the record has no key"));
         }
         if let Some(entry) = self.ledger.get(self.tx, &record.key)? {
             let notes: Vec<String> = self.compare(record, entry, password)?.into_iter().collect();
-            return Ok(ImportOutcome { state: if notes.is_empty() { ImportStatus::There } else { ImportStatus::Differs }, notes });
+            return Ok(ImportOutcome {
+                state: if notes.is_empty() { ImportStatus::There } else { ImportStatus::Differs },
+                notes,
+            });
         }
         let ImportedRecord { already_existed, id, suspended, notes } = self.create_record(&record.thing, password)?;
         let entry = LedgerEntry { at_ms: self.tx.now().0, id, suspended };
@@ -225,7 +263,9 @@ impl Importer<'_, '_, '_> {
     }
 }
 
-pub(crate) async fn import_records(call: AdminCall<ImportRecordsRequest>) -> Result<Json<ImportRecordsResponse>, Problem> {
+pub(crate) async fn import_records(
+    call: AdminCall<ImportRecordsRequest>,
+) -> Result<Json<ImportRecordsResponse>, Problem> {
     let records = &call.body.records;
     if !(1..=MAX_BATCH_SIZE).contains(&records.len()) {
         return Err(bad_request(format!("records: must have between 1 and {MAX_BATCH_SIZE}, not {}", records.len())));

@@ -7,11 +7,14 @@ use woad_identity::step::TransactionStep as _;
 use woad_identity::user::Certificate;
 use woad_identity::{RequestId, UserId};
 
-use super::{ImportedRecord, ImportError, Importer, reject};
+use super::{ImportError, ImportedRecord, Importer, reject};
 use crate::users::{identity, to_record_parts};
 
 impl Importer<'_, '_, '_> {
-    pub(super) fn import_registration_request(&mut self, imported: &ImportedRegistration) -> Result<ImportedRecord, ImportError> {
+    pub(super) fn import_registration_request(
+        &mut self,
+        imported: &ImportedRegistration,
+    ) -> Result<ImportedRecord, ImportError> {
         let account = imported.account.as_deref().map(UserId::parse).transpose().map_err(reject)?;
         let account = account.unwrap_or_else(|| UserId::from_random(self.random_id_bytes(true)));
         if self.call.authorize_read(self.tx, &self.realm.key)?.user(account)?.is_some() {
@@ -38,11 +41,23 @@ impl Importer<'_, '_, '_> {
             ..RegistrationRequest::default()
         };
         let id = RequestId::from_random(self.random_id_bytes(false));
-        ImportedRecord::from_create_result(registration::import_request(self.tx, &self.realm, (id, &row), self.caller).into_result())
+        ImportedRecord::from_create_result(
+            registration::import_request(self.tx, &self.realm, (id, &row), self.caller).into_result(),
+        )
     }
 
-    pub(super) fn import_group_request(&mut self, user: &str, group: &str, notes: &str) -> Result<ImportedRecord, ImportError> {
-        let (member_and_group, id) = ((self.resolve_user(user)?, self.resolve_group(group)?), RequestId::from_random(self.random_id_bytes(false)));
-        ImportedRecord::from_create_result(group_request::import_request(self.tx, &self.realm, member_and_group, notes, id, self.caller).into_result())
+    pub(super) fn import_group_request(
+        &mut self,
+        user: &str,
+        group: &str,
+        notes: &str,
+    ) -> Result<ImportedRecord, ImportError> {
+        let (member_and_group, id) = (
+            (self.resolve_user(user)?, self.resolve_group(group)?),
+            RequestId::from_random(self.random_id_bytes(false)),
+        );
+        ImportedRecord::from_create_result(
+            group_request::import_request(self.tx, &self.realm, member_and_group, notes, id, self.caller).into_result(),
+        )
     }
 }

@@ -1,21 +1,21 @@
 //! Imports realm-wide records: keys, scopes, the acceptable use policy, identity sources and policies.
 
 use woad_admin_api::Secret;
+use woad_admin_api::aup::SetAupRequest;
 use woad_admin_api::exchange::ExchangePolicy;
 use woad_admin_api::identity_source::SourceSettingValues;
-use woad_admin_api::scope_policy::ScopePolicyRequest;
-use woad_admin_api::aup::SetAupRequest;
 use woad_admin_api::scope::RealmScope;
+use woad_admin_api::scope_policy::ScopePolicyRequest;
 use woad_identity::exchange::policy as exchange;
 use woad_identity::keys::{self, GeneratedKey};
 use woad_identity::policy::{self, PolicyFields};
 use woad_identity::realm_scope::{self, NewRealmScope};
-use woad_identity::scope::system::{ScopePrivilege, SYSTEM_SCOPES};
+use woad_identity::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
 use woad_identity::step::TransactionStep as _;
-use woad_identity::{SourceId, import, aup, text};
+use woad_identity::{SourceId, aup, import, text};
 use zeroize::Zeroizing;
 
-use super::{ImportedRecord, ImportError, Importer, decode_base64, reject};
+use super::{ImportError, ImportedRecord, Importer, decode_base64, reject};
 
 /// Maximum length of a scope's description, in characters.
 const MAX_DESCRIPTION_CHARS: usize = 256;
@@ -24,7 +24,9 @@ impl Importer<'_, '_, '_> {
     fn import_keys(&mut self, generated: &[GeneratedKey], signs: bool) -> Result<ImportedRecord, ImportError> {
         let signs = generated.first().map(|key| key.kid.clone()).filter(|_| signs);
         match keys::import(self.tx, &self.realm.key, generated, signs.as_ref(), self.caller)?.into_inner() {
-            Err(keys::AddKeyError::AlreadyExists(_)) => Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() }),
+            Err(keys::AddKeyError::AlreadyExists(_)) => {
+                Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() })
+            }
             imported => imported.map(|()| ImportedRecord::default()).map_err(reject),
         }
     }
@@ -33,15 +35,26 @@ impl Importer<'_, '_, '_> {
         self.import_keys(&keys::read_keystore(&keystore.0).map_err(reject)?, signs)
     }
 
-    pub(super) fn import_private_key(&mut self, kid: &str, der: &Secret, signs: bool) -> Result<ImportedRecord, ImportError> {
-        self.import_keys(&[keys::read_private_key(kid, &Zeroizing::new(decode_base64(&der.0)?)).map_err(reject)?], signs)
+    pub(super) fn import_private_key(
+        &mut self,
+        kid: &str,
+        der: &Secret,
+        signs: bool,
+    ) -> Result<ImportedRecord, ImportError> {
+        self.import_keys(
+            &[keys::read_private_key(kid, &Zeroizing::new(decode_base64(&der.0)?)).map_err(reject)?],
+            signs,
+        )
     }
 
     /// Imports a scope. The source's values take precedence, but a privileged scope stays restricted.
     pub(super) fn import_scope(&mut self, scope: &RealmScope) -> Result<ImportedRecord, ImportError> {
         let system_scope = SYSTEM_SCOPES.iter().find(|system_scope| system_scope.value == scope.scope);
-        if system_scope.is_some_and(|system_scope| system_scope.restricted) || ScopePrivilege::from_scope(&scope.scope) != ScopePrivilege::None {
-            let notes = Vec::from_iter((!scope.restricted).then(|| "stays restricted: it grants privileges".to_owned()));
+        if system_scope.is_some_and(|system_scope| system_scope.restricted)
+            || ScopePrivilege::from_scope(&scope.scope) != ScopePrivilege::None
+        {
+            let notes =
+                Vec::from_iter((!scope.restricted).then(|| "stays restricted: it grants privileges".to_owned()));
             return Ok(ImportedRecord { already_existed: true, notes, ..ImportedRecord::default() });
         }
         let new = NewRealmScope {
@@ -70,18 +83,28 @@ impl Importer<'_, '_, '_> {
             return Err(reject("the realm already has an acceptable use policy"));
         }
         let patch = crate::aup::build_patch(given)?;
-        ImportedRecord::from_create_result(import::rules(self.tx, &self.realm.key, (&patch, since_ms), self.caller).into_result())
+        ImportedRecord::from_create_result(
+            import::rules(self.tx, &self.realm.key, (&patch, since_ms), self.caller).into_result(),
+        )
     }
 
-    pub(super) fn import_identity_source(&mut self, id: &str, preset: &str, settings: &SourceSettingValues) -> Result<ImportedRecord, ImportError> {
+    pub(super) fn import_identity_source(
+        &mut self,
+        id: &str,
+        preset: &str,
+        settings: &SourceSettingValues,
+    ) -> Result<ImportedRecord, ImportError> {
         let (id, change) =
             (SourceId::parse(id).map_err(reject)?, crate::identity_sources::build_change(Some(preset), settings, None));
-        ImportedRecord::from_create_result(woad_identity_sources::save(self.tx, (&self.realm.key, &id), &change, self.caller).into_result())
+        ImportedRecord::from_create_result(
+            woad_identity_sources::save(self.tx, (&self.realm.key, &id), &change, self.caller).into_result(),
+        )
     }
 
     pub(super) fn remove_permit_all_policy(&mut self) -> Result<ImportedRecord, ImportError> {
         for stored in self.call.authorize_read(self.tx, &self.realm.key)?.policies()? {
-            let fields = PolicyFields { description: PolicyFields::permit_all().description, ..stored.row.to_fields()? };
+            let fields =
+                PolicyFields { description: PolicyFields::permit_all().description, ..stored.row.to_fields()? };
             if fields == PolicyFields::permit_all() {
                 policy::delete(self.tx, &self.realm.key, stored.key.1, None, self.caller).into_result()?;
                 break;
@@ -105,6 +128,8 @@ impl Importer<'_, '_, '_> {
             self.resolve_client(client)?;
         }
         let fields = crate::exchange_policies::parse_fields(given)?;
-        ImportedRecord::from_create_result(exchange::create(self.tx, &self.realm.key, &fields, self.caller).into_result())
+        ImportedRecord::from_create_result(
+            exchange::create(self.tx, &self.realm.key, &fields, self.caller).into_result(),
+        )
     }
 }

@@ -3,18 +3,18 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Map, Value};
-use woad_admin_api::import::{ImportedUser, ImportRecordKind};
+use woad_admin_api::import::{ImportRecordKind, ImportedUser};
 use woad_admin_api::user::{Certificate, LinkedAccount, SshKey, UserFields};
 use woad_http::{Problem, UnavailableError};
 use woad_identity::factor::{Passkey, TotpSecret};
-use woad_identity::import::{self, LedgerEntry, ImportedFactors};
+use woad_identity::import::{self, ImportedFactors, LedgerEntry};
 use woad_identity::password::{self, PasswordHash};
 use woad_identity::realm::Realm;
 use woad_identity::step::TransactionStep as _;
 use woad_identity::user::{self, Authority, Provenance, UserPatch};
 use woad_identity::{SourceId, UserId};
 
-use super::{ImportedRecord, ComparisonResult, ImportError, Importer, decode_base64, describe_differences, reject};
+use super::{ComparisonResult, ImportError, ImportedRecord, Importer, decode_base64, describe_differences, reject};
 use crate::call::ClusterCall;
 use crate::users::{self, UserRef, identity};
 
@@ -61,16 +61,22 @@ impl PreparedPassword {
 /// Returns the reason why one field, or one list entry, is invalid.
 fn find_field_error(name: &str, value: Value) -> Option<String> {
     let single_field = serde_json::from_value::<UserFields>(Map::from_iter([(name.to_owned(), value)]).into());
-    single_field.ok().and_then(|single_field| users::fields::build_patch(&single_field).validate().err()).map(|invalid| invalid.to_string())
+    single_field
+        .ok()
+        .and_then(|single_field| users::fields::build_patch(&single_field).validate().err())
+        .map(|invalid| invalid.to_string())
 }
 
 /// Builds a patch without the invalid fields and adds a note for each, so that a malformed phone number does not
 /// prevent the import of an account.
 fn drop_invalid_fields(fields: &UserFields, notes: &mut Vec<String>) -> UserPatch {
     let full_patch = users::fields::build_patch(fields);
-    let (Err(_), Ok(Value::Object(mut all))) = (full_patch.validate(), serde_json::to_value(fields)) else { return full_patch };
-    let mut is_valid =
-        |name: &str, value: Value| find_field_error(name, value).map(|reason| notes.push(format!("left out: {reason}"))).is_none();
+    let (Err(_), Ok(Value::Object(mut all))) = (full_patch.validate(), serde_json::to_value(fields)) else {
+        return full_patch;
+    };
+    let mut is_valid = |name: &str, value: Value| {
+        find_field_error(name, value).map(|reason| notes.push(format!("left out: {reason}"))).is_none()
+    };
     all.retain(|name, value| match value {
         _ if name == "user_name" => true,
         Value::Array(entries) => {
@@ -113,7 +119,11 @@ fn parse_factors(imported: &ImportedUser) -> Result<ImportedFactors, ImportError
     });
     Ok(ImportedFactors {
         required: imported.second_factor,
-        app: imported.totp_seed.as_ref().map(|seed| decode_base64(&seed.0).map(TotpSecret::from_imported)).transpose()?,
+        app: imported
+            .totp_seed
+            .as_ref()
+            .map(|seed| decode_base64(&seed.0).map(TotpSecret::from_imported))
+            .transpose()?,
         passkeys: passkeys.collect::<Result<_, ImportError>>()?,
     })
 }
@@ -164,7 +174,8 @@ impl Importer<'_, '_, '_> {
         }
         let Some(existing) = found.pop() else { return Ok(None) };
         let has_expired = imported.fields.end_time_ms.is_some_and(|end| end <= raft_store_core::Read::now(self.tx).0);
-        if (imported.fields.active == Some(false) || has_expired) && existing.row.status()? == user::UserStatus::Active {
+        if (imported.fields.active == Some(false) || has_expired) && existing.row.status()? == user::UserStatus::Active
+        {
             return Err(reject(format!(
                 "is suspended or expired at the source, but matches the active user {} here",
                 existing.row.user_name
@@ -173,7 +184,11 @@ impl Importer<'_, '_, '_> {
         Ok(Some(existing.key.1))
     }
 
-    pub(super) fn import_user(&mut self, imported: &ImportedUser, password: &PreparedPassword) -> Result<ImportedRecord, ImportError> {
+    pub(super) fn import_user(
+        &mut self,
+        imported: &ImportedUser,
+        password: &PreparedPassword,
+    ) -> Result<ImportedRecord, ImportError> {
         let suspended = imported.fields.active == Some(false);
         if let Some(existing) = self.find_existing_user(imported)? {
             return Ok(ImportedRecord { already_existed: true, id: existing.0, suspended, notes: Vec::new() });
@@ -211,27 +226,43 @@ impl Importer<'_, '_, '_> {
         Ok(describe_differences(import::diff_user(self.tx, &realm, (&user, entry), self.caller)?))
     }
 
-    pub(super) fn import_certificate(&mut self, user: &str, certificate: &Certificate) -> Result<ImportedRecord, ImportError> {
+    pub(super) fn import_certificate(
+        &mut self,
+        user: &str,
+        certificate: &Certificate,
+    ) -> Result<ImportedRecord, ImportError> {
         let (id, new) = (self.resolve_user(user)?, parse_certificate(certificate)?);
         if self.has_identity(id, new.identity.normalised().identity_key())? {
             return Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() });
         }
-        ImportedRecord::from_create_result(user::add_certificate(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result())
+        ImportedRecord::from_create_result(
+            user::add_certificate(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result(),
+        )
     }
 
     pub(super) fn import_ssh_key(&mut self, user: &str, key: &SshKey) -> Result<ImportedRecord, ImportError> {
         let (id, new) = (self.resolve_user(user)?, identity::parse_ssh_key(key)?);
-        ImportedRecord::from_create_result(user::add_ssh_key(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result())
+        ImportedRecord::from_create_result(
+            user::add_ssh_key(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result(),
+        )
     }
 
-    pub(super) fn import_linked_account(&mut self, user: &str, account: &LinkedAccount) -> Result<ImportedRecord, ImportError> {
+    pub(super) fn import_linked_account(
+        &mut self,
+        user: &str,
+        account: &LinkedAccount,
+    ) -> Result<ImportedRecord, ImportError> {
         let (id, new) = (self.resolve_user(user)?, identity::to_linked_identity(account));
-        ImportedRecord::from_create_result(user::link_identity(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result())
+        ImportedRecord::from_create_result(
+            user::link_identity(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result(),
+        )
     }
 
     pub(super) fn import_authority(&mut self, user: &str, authority: Authority) -> Result<ImportedRecord, ImportError> {
         let id = self.resolve_user(user)?;
-        ImportedRecord::from_create_result(user::set_authority(self.tx, &self.realm.key, id, authority, true, self.caller).into_result())
+        ImportedRecord::from_create_result(
+            user::set_authority(self.tx, &self.realm.key, id, authority, true, self.caller).into_result(),
+        )
     }
 
     fn has_identity(&self, id: UserId, identity: (u8, String, String)) -> Result<bool, ImportError> {
@@ -245,12 +276,14 @@ impl Importer<'_, '_, '_> {
     /// Returns whether a user still has an item that was imported for them. Other kinds of record are not looked up.
     pub(super) fn is_still_present(&self, kind: &ImportRecordKind) -> Result<bool, ImportError> {
         let access = self.call.authorize_read(self.tx, &self.realm.key)?;
-        let row =
-            |user: &str| Ok::<_, ImportError>(access.user(self.resolve_user(user)?)?.map(|stored| stored.row).unwrap_or_default());
+        let row = |user: &str| {
+            Ok::<_, ImportError>(access.user(self.resolve_user(user)?)?.map(|stored| stored.row).unwrap_or_default())
+        };
         Ok(match kind {
-            ImportRecordKind::Certificate { person: user, certificate } => {
-                self.has_identity(self.resolve_user(user)?, parse_certificate(certificate)?.identity.normalised().identity_key())?
-            }
+            ImportRecordKind::Certificate { person: user, certificate } => self.has_identity(
+                self.resolve_user(user)?,
+                parse_certificate(certificate)?.identity.normalised().identity_key(),
+            )?,
             ImportRecordKind::SshKey { person: user, ssh_key } => {
                 let key = identity::parse_ssh_key(ssh_key)?.key;
                 row(user)?.ssh_keys.iter().any(|item| item.fingerprint == key.fingerprint())
@@ -261,10 +294,14 @@ impl Importer<'_, '_, '_> {
             ImportRecordKind::Membership { person: user, group, .. } => {
                 access.membership(self.resolve_user(user)?, self.resolve_group(group)?)?.is_some()
             }
-            ImportRecordKind::Manager { person: user, group } => access.managed_groups(self.resolve_user(user)?)?.contains(&self.resolve_group(group)?),
+            ImportRecordKind::Manager { person: user, group } => {
+                access.managed_groups(self.resolve_user(user)?)?.contains(&self.resolve_group(group)?)
+            }
             ImportRecordKind::Administrator { person: user } => row(user)?.administrator,
             ImportRecordKind::Reader { person: user } => row(user)?.reader,
-            ImportRecordKind::Owner { person: user, client } => access.owners(&self.resolve_client(client)?)?.contains(&self.resolve_user(user)?),
+            ImportRecordKind::Owner { person: user, client } => {
+                access.owners(&self.resolve_client(client)?)?.contains(&self.resolve_user(user)?)
+            }
             _ => true,
         })
     }

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use raft_store_core::{Read as _, Revision, TxDecision, View};
 use serde_json::{Value, json};
 use woad_identity::Caller;
-use woad_identity::restore::{self, RestorePlan, RestoreInfo, RawAuditEvent};
+use woad_identity::restore::{self, RawAuditEvent, RestoreInfo, RestorePlan};
 
 use crate::testing::TestNode;
 
@@ -245,7 +245,8 @@ async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
         [(1, 100, true), (7, 100, false), (11, 30, true), (13, 30, false), (97, 100, true)]
     {
         let last = past.fork(None).await;
-        let sequence: Vec<&RestrictionCase> = (0..all.len().min(length)).map(|place| &all[place * stride % all.len()]).collect();
+        let sequence: Vec<&RestrictionCase> =
+            (0..all.len().min(length)).map(|place| &all[place * stride % all.len()]).collect();
         for change in &sequence {
             last.request(change.request).await;
         }
@@ -454,8 +455,12 @@ async fn restriction_undone_by_an_excluded_author_is_listed() {
                 revocations.without_author(author).unwrap();
                 RestorePlan::new(past, last, revocations)
             };
-            let reverted =
-                past.store.with_view(|past| Ok(last.store.with_view(|last| plan(past, last)))).unwrap().unwrap().reverted;
+            let reverted = past
+                .store
+                .with_view(|past| Ok(last.store.with_view(|last| plan(past, last))))
+                .unwrap()
+                .unwrap()
+                .reverted;
             let line = format!("a left-out author may have undone: {listed}");
             assert_eq!(reverted.iter().any(|one| one.change.contains(&line)), is_listed, "{event}: {reverted:?}");
         }

@@ -12,8 +12,8 @@ use woad_identity::step::TransactionStep as _;
 use woad_identity::user::{self, Users};
 
 use super::{MAX_PAGE, change_user};
-use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::aup::aup_not_found;
+use crate::call::{AdminCall, ClusterCall, bad_request};
 
 /// Maximum number of users to scan for one page.
 const MAX_SCANNED: usize = 10_000;
@@ -65,7 +65,8 @@ pub(crate) struct AupSignaturePage {
 /// Lists signatures. Service accounts and inactive users are excluded.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<AupSignaturePage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after = call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
+    let after =
+        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
     let include_signed = match call.query_param("unsigned") {
         None | Some("false") => true,
         Some("true") => false,
@@ -116,15 +117,18 @@ async fn load_view(call: &ClusterCall, id: UserId, freshness: Freshness) -> Resu
 
 pub(crate) async fn sign(call: AdminCall<RecordSignatureRequest>) -> Result<Json<AupSignatureView>, Problem> {
     let at_ms = call.body.signed_ms;
-    let result = change_user(&call, |tx, realm, id| Ok(aup::sign_on_behalf(tx, &realm.key, id, at_ms, &call.caller).into_result()?));
+    let result = change_user(&call, |tx, realm, id| {
+        Ok(aup::sign_on_behalf(tx, &realm.key, id, at_ms, &call.caller).into_result()?)
+    });
     let result = result.await?;
     load_view(&call, result.value.0, Freshness::AtLeast(result.revision)).await
 }
 
 pub(crate) async fn request_signature(call: AdminCall) -> Result<Json<AupSignatureView>, Problem> {
     let random = call.random_bytes()?;
-    let requested =
-        change_user(&call, |tx, realm, id| Ok(woad_enrolment::aup::request_signature(tx, realm, id, random, &call.caller).into_result()?));
+    let requested = change_user(&call, |tx, realm, id| {
+        Ok(woad_enrolment::aup::request_signature(tx, realm, id, random, &call.caller).into_result()?)
+    });
     let result = requested.await?;
     load_view(&call, result.value.0, Freshness::AtLeast(result.revision)).await
 }

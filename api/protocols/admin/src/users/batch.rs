@@ -63,7 +63,9 @@ pub(crate) async fn create(call: AdminCall<CreateUsersRequest>) -> Result<Json<C
         }
         Ok(outcomes)
     };
-    let result = call.transact(|tx| create_once(tx, key.as_ref(), |outcomes: &Vec<_>| encode_outcomes(outcomes), create_all)).await?;
+    let result = call
+        .transact(|tx| create_once(tx, key.as_ref(), |outcomes: &Vec<_>| encode_outcomes(outcomes), create_all))
+        .await?;
     let outcomes = match result.value {
         CreateOutcome::Created(outcomes) => outcomes,
         CreateOutcome::Replayed(encoded) => decode_outcomes(&encoded),

@@ -3,9 +3,9 @@
 use raft_store_core::{AbortError, Tx};
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
-use woad_identity::step::{OperationError, HandlerError};
+use woad_identity::step::{HandlerError, OperationError};
 use woad_identity::user::UserPatch;
-use woad_identity::{ErrorClass, DomainError, UserId};
+use woad_identity::{DomainError, ErrorClass, UserId};
 
 /// A value that a request assigns to a user and that only one user may have.
 pub(super) enum UniqueValue<'a> {
@@ -33,7 +33,12 @@ impl UniqueValue<'_> {
     }
 
     /// Converts an error to a problem. If the value is taken, the problem names the user who has it.
-    pub(super) fn build_problem(&self, error: DomainError, access: ReadAccess<'_, Tx<'_>>, id: UserId) -> Result<Problem, AbortError> {
+    pub(super) fn build_problem(
+        &self,
+        error: DomainError,
+        access: ReadAccess<'_, Tx<'_>>,
+        id: UserId,
+    ) -> Result<Problem, AbortError> {
         let holder = if error.class == ErrorClass::AlreadyExists { self.find_holder(access, id)? } else { None };
         Ok(match holder {
             Some(name) => error.with_holder(&name),
@@ -44,10 +49,17 @@ impl UniqueValue<'_> {
 
     /// Converts the error of a domain operation to a handler error. If the value is taken, it names the user who has
     /// it.
-    pub(super) fn build_handler_error(&self, error: OperationError, access: ReadAccess<'_, Tx<'_>>, id: UserId) -> HandlerError<Problem> {
+    pub(super) fn build_handler_error(
+        &self,
+        error: OperationError,
+        access: ReadAccess<'_, Tx<'_>>,
+        id: UserId,
+    ) -> HandlerError<Problem> {
         match error {
             OperationError::Abort(abort) => HandlerError::Abort(abort),
-            OperationError::Rejected(error) => self.build_problem(error, access, id).map_or_else(HandlerError::Abort, HandlerError::Response),
+            OperationError::Rejected(error) => {
+                self.build_problem(error, access, id).map_or_else(HandlerError::Abort, HandlerError::Response)
+            }
         }
     }
 }

@@ -12,16 +12,16 @@ use woad_identity::link::{LinkKind, MAX_LIFETIME};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::password::{self, PasswordHash};
 use woad_identity::realm::Realms;
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::user::{self, Authority, CreateUserError, Email, NameParts, NewUser, Provenance, User, UserPatch};
 use woad_identity::{DomainError, UserId};
 
 use super::conflicts::UniqueValue;
 use super::identity::NewIdentities;
 use super::password::PasswordLinkView;
-use super::{PROVENANCE, ZERO_END_TIME_ERROR, UserView, fields, user_not_found, read_realm, load_view};
-use crate::responses::CreatedResponse;
+use super::{PROVENANCE, UserView, ZERO_END_TIME_ERROR, fields, load_view, read_realm, user_not_found};
 use crate::call::{AdminCall, ClusterCall, bad_request};
+use crate::responses::CreatedResponse;
 
 /// A user to create, and the data to add to the user in the same transaction.
 pub(super) struct UserCreationPlan {
@@ -57,7 +57,11 @@ fn strip_password(body: &[u8]) -> Vec<u8> {
 }
 
 impl UserCreationPlan {
-    pub(super) async fn prepare(call: &ClusterCall, realm: &StoredRecord<Realms>, body: &UserFields) -> Result<Self, Problem> {
+    pub(super) async fn prepare(
+        call: &ClusterCall,
+        realm: &StoredRecord<Realms>,
+        body: &UserFields,
+    ) -> Result<Self, Problem> {
         let id = match &body.id {
             Some(text) => UserId::parse(text).map_err(|_| invalid_user("id must be a UUID"))?,
             None => UserId::from_random(call.random_bytes()?),
@@ -75,14 +79,19 @@ impl UserCreationPlan {
         let password = match &body.password {
             None => None,
             Some(secret @ Secret(plain)) => {
-                password::check_policy(&realm.row, &to_password_policy_user(&fields), plain).map_err(DomainError::from)?;
+                password::check_policy(&realm.row, &to_password_policy_user(&fields), plain)
+                    .map_err(DomainError::from)?;
                 Some(super::password::hash_password(call, secret).await?)
             }
         };
         let held = [(Authority::Administrator, body.administrator), (Authority::Reader, body.reader)];
         Ok(Self {
             new: NewUser { id, fields, provenance },
-            authorities: held.into_iter().filter(|(_, held)| *held == Some(true)).map(|(authority, _)| authority).collect(),
+            authorities: held
+                .into_iter()
+                .filter(|(_, held)| *held == Some(true))
+                .map(|(authority, _)| authority)
+                .collect(),
             end_time_ms: body.end_time_ms,
             identities,
             password,
@@ -90,7 +99,11 @@ impl UserCreationPlan {
     }
 
     /// Creates the user. The inner error occurs before anything is written; any later failure fails the transaction.
-    fn try_create(&self, tx: &mut Tx<'_>, call: &ClusterCall) -> Result<Result<(), CreateUserError>, HandlerError<Problem>> {
+    fn try_create(
+        &self,
+        tx: &mut Tx<'_>,
+        call: &ClusterCall,
+    ) -> Result<Result<(), CreateUserError>, HandlerError<Problem>> {
         let realm = call.load_realm(tx)?;
         match user::create(tx, &realm, &self.new, self.password.as_ref(), &call.caller)?.into_inner() {
             Ok(_) => self.add_related_records(tx, call, &realm).map(Ok),
@@ -120,7 +133,12 @@ impl UserCreationPlan {
     }
 
     /// Adds the authorities, end time and identities to the new user.
-    fn add_related_records(&self, tx: &mut Tx<'_>, call: &ClusterCall, realm: &StoredRecord<Realms>) -> Result<(), HandlerError<Problem>> {
+    fn add_related_records(
+        &self,
+        tx: &mut Tx<'_>,
+        call: &ClusterCall,
+        realm: &StoredRecord<Realms>,
+    ) -> Result<(), HandlerError<Problem>> {
         let (id, caller) = (self.new.id, &call.caller);
         for authority in &self.authorities {
             user::set_authority(tx, &realm.key, id, *authority, true, caller).into_result()?;
@@ -167,7 +185,9 @@ impl UserCreationPlan {
         let access = call.authorize_read(tx, &realm)?;
         let name = self.new.fields.user_name.as_deref().unwrap_or_default();
         Ok(match error {
-            CreateUserError::IdInUse => access.user_by_name(name)?.is_some_and(|existing| existing.key.1 == self.new.id),
+            CreateUserError::IdInUse => {
+                access.user_by_name(name)?.is_some_and(|existing| existing.key.1 == self.new.id)
+            }
             CreateUserError::NameTaken => !id_given && access.user_by_name(name)?.is_some(),
             CreateUserError::BeingRemoved
             | CreateUserError::EmailTaken
@@ -248,10 +268,13 @@ pub(crate) async fn create_administrator(
         CreateOutcome::Replayed(id) => (UserId::parse(&id).map_err(|_| user_not_found())?, None),
     };
     let fresh = Freshness::AtLeast(result.revision);
-    let user = call.read_at(fresh, |view| Ok(UserView::from_stored(&call.authorize_read(view, &realm)?.user(id)?.ok_or_else(user_not_found)?)?));
+    let user = call.read_at(fresh, |view| {
+        Ok(UserView::from_stored(&call.authorize_read(view, &realm)?.user(id)?.ok_or_else(user_not_found)?)?)
+    });
     let user = user.await?;
     let replayed = link.is_none();
-    let note = replayed.then_some("created by an earlier request, which showed its link: create a new link if it was lost");
+    let note =
+        replayed.then_some("created by an earlier request, which showed its link: create a new link if it was lost");
     let location = Some(SHOW.build_path(&[realm.as_str(), &id.to_string()]));
     Ok(CreatedResponse { location, replayed, body: CreateAdministratorResponse { user, link, note } })
 }

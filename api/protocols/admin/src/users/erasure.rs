@@ -47,7 +47,11 @@ impl From<StoredRecord<ErasedUsers>> for ErasureView {
             erased_ms: row.erased_ms,
             done_ms: non_zero(row.done_ms),
             readmitted_ms: non_zero(row.readmitted_ms),
-            removed: row.removed.into_iter().map(|entry| RemovedRecordsView { what: entry.kind, count: entry.count }).collect(),
+            removed: row
+                .removed
+                .into_iter()
+                .map(|entry| RemovedRecordsView { what: entry.kind, count: entry.count })
+                .collect(),
         }
     }
 }
@@ -102,8 +106,11 @@ pub(crate) struct ErasurePage {
 
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ErasurePage>, Problem> {
     let limit = call.page_size(MAX_PAGE)?;
-    let after =
-        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after must be the value of next in an earlier page"))?;
+    let after = call
+        .query_param("after")
+        .map(UserId::parse)
+        .transpose()
+        .map_err(|_| bad_request("after must be the value of next in an earlier page"))?;
     let page = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         Ok(erasure::list(view, &realm, after, limit, &call.caller)?)

@@ -59,5 +59,7 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListFactorsResponse>, P
 }
 
 pub(crate) async fn reset(call: AdminCall) -> Result<(), Problem> {
-    change_user(&call, |tx, realm, id| Ok(factor::reset(tx, &realm.key, id, &call.caller).into_result()?)).await.map(drop)
+    change_user(&call, |tx, realm, id| Ok(factor::reset(tx, &realm.key, id, &call.caller).into_result()?))
+        .await
+        .map(drop)
 }

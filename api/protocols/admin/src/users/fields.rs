@@ -6,7 +6,7 @@ use serde::Serialize;
 use woad_admin_api::JsonObject;
 use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, UserFields};
 use woad_identity::access::ReadAccess;
-use woad_identity::user::{self, UserStatus, User, UserPatch, Users};
+use woad_identity::user::{self, User, UserPatch, UserStatus, Users};
 
 use super::parts::{RecordPart, to_api_part, to_record_parts};
 
@@ -16,7 +16,7 @@ pub(crate) fn build_patch(fields: &UserFields) -> UserPatch {
     UserPatch {
         user_name: fields.user_name,
         active: fields.active,
-        name: fields.name.map(|JsonObject(name)| name.record()),
+        name: fields.name.map(|JsonObject(name)| name.to_record()),
         display_name: fields.display_name,
         nick_name: fields.nick_name,
         profile_url: fields.profile_url,
@@ -34,7 +34,7 @@ pub(crate) fn build_patch(fields: &UserFields) -> UserPatch {
         labels: fields.labels.as_deref().map(to_record_parts),
         service_account: fields.service_account,
         affiliation: fields.affiliation,
-        enterprise: fields.enterprise.map(|JsonObject(enterprise)| enterprise.record()),
+        enterprise: fields.enterprise.map(|JsonObject(enterprise)| enterprise.to_record()),
         roles: fields.roles.as_deref().map(to_record_parts),
         entitlements: fields.entitlements.as_deref().map(to_record_parts),
         assurance: fields.assurance,
@@ -206,7 +206,10 @@ impl UserView {
     }
 
     /// Builds the view with the groups of which the user is currently a member.
-    pub(crate) fn with_groups(access: ReadAccess<'_, impl Read>, user: &StoredRecord<Users>) -> Result<Self, AbortError> {
+    pub(crate) fn with_groups(
+        access: ReadAccess<'_, impl Read>,
+        user: &StoredRecord<Users>,
+    ) -> Result<Self, AbortError> {
         let groups = access.user_groups(user.key.1)?.into_iter().map(|group| UserGroupView {
             id: group.id.to_string(),
             full_name: group.full_name,

@@ -165,8 +165,9 @@ pub(crate) struct ResolveHeldEndDatesResponse {
 /// Loads the requested page of dates, each with its key, and returns it with the cursor for the next page.
 async fn load_page(call: &ClusterCall) -> Result<(Vec<(HeldEndDateKey, HeldEndDateView)>, Option<String>), Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after =
-        call.query_param("after").map(|text| HeldEndDateCursor::parse(text).ok_or_else(|| bad_request("after must be the value of next in an earlier page")));
+    let after = call.query_param("after").map(|text| {
+        HeldEndDateCursor::parse(text).ok_or_else(|| bad_request("after must be the value of next in an earlier page"))
+    });
     let after = after.transpose()?;
     let user_ref = call.query_param("user").map(UserRef::parse_lenient);
     call.read(|view| {
@@ -175,12 +176,17 @@ async fn load_page(call: &ClusterCall) -> Result<(Vec<(HeldEndDateKey, HeldEndDa
         let user_filter = user_ref.as_ref().map(|user_ref| user_ref.load(access)).transpose()?.map(|user| user.key.1);
         let (dates, after_role) = match &after {
             None => (access.held_end_dates(user_filter, None, count)?, None),
-            Some(HeldEndDateCursor::Date(user, group)) => (access.held_end_dates(user_filter, Some((*user, *group)), count)?, None),
+            Some(HeldEndDateCursor::Date(user, group)) => {
+                (access.held_end_dates(user_filter, Some((*user, *group)), count)?, None)
+            }
             Some(HeldEndDateCursor::Role(holder, role)) => (Vec::new(), Some((*holder, role.clone()))),
         };
         let roles = access.held_role_expiries(user_filter, after_role, count - dates.len())?;
-        let dates = dates.iter().map(|held| Ok((HeldEndDateKey::Date(held.key.clone()), HeldEndDateView::new(access, held)?)));
-        let roles = roles.iter().map(|held| Ok((HeldEndDateKey::Role(held.key.clone()), HeldEndDateView::from_role(access, held)?)));
+        let dates =
+            dates.iter().map(|held| Ok((HeldEndDateKey::Date(held.key.clone()), HeldEndDateView::new(access, held)?)));
+        let roles = roles
+            .iter()
+            .map(|held| Ok((HeldEndDateKey::Role(held.key.clone()), HeldEndDateView::from_role(access, held)?)));
         let entries = dates.chain(roles).collect::<Result<Vec<_>, AbortError>>()?;
         let next = entries.last().filter(|_| entries.len() == count).map(|(key, _)| key.to_cursor());
         Ok((entries, next))
@@ -215,7 +221,8 @@ async fn resolve_page(
     action: impl Fn(&mut Tx<'_>, &HeldEndDateKey, &Caller) -> Result<bool, OperationError> + Send + Sync,
 ) -> Result<Json<ResolveHeldEndDatesResponse>, Problem> {
     let (held, next) = load_page(call).await?;
-    let mut summary = ResolveHeldEndDatesResponse { applied: 0, dropped: 0, dropped_dates: Vec::new(), kept: Vec::new(), next };
+    let mut summary =
+        ResolveHeldEndDatesResponse { applied: 0, dropped: 0, dropped_dates: Vec::new(), kept: Vec::new(), next };
     for (key, view) in held {
         let result = call.transact(|tx| match action(tx, &key, &call.caller) {
             Ok(applied) => Ok(Ok(applied)),

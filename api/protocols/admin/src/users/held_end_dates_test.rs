@@ -63,7 +63,8 @@ async fn held_dates_are_reapplied_or_dropped() {
     assert_eq!((&applied["applied"], &applied["dropped"]), (&json!(1), &json!(0)));
     assert_eq!(applied["kept"][0]["user_name"], "anna");
     assert!(applied["kept"][0]["why"].as_str().unwrap().contains("administrator"), "{applied}");
-    let ends = [get_end_time(&node, "anna").await, get_end_time(&node, "ben").await, get_end_time(&node, "carol").await];
+    let ends =
+        [get_end_time(&node, "anna").await, get_end_time(&node, "ben").await, get_end_time(&node, "carol").await];
     assert_eq!(ends, [None, Some(END), None]);
     assert_eq!(node.get(HELD).await.json()["held"].as_array().unwrap().len(), 1);
 }

@@ -5,12 +5,12 @@
 use axum::Json;
 use raft_store_core::Tx;
 use woad_admin_api::JsonObject;
-use woad_admin_api::user::{Certificate, RemoveSshKeyRequest, LinkedAccount, ProviderProtocol, SshKey, UserFields};
+use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, RemoveSshKeyRequest, SshKey, UserFields};
 use woad_http::Problem;
-use woad_identity::step::{OperationError, TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, OperationError, TransactionStep};
 use woad_identity::user::{
-    self, CertificateError, CertificateIdentity, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey, Provenance,
-    SshPublicKey,
+    self, CertificateError, CertificateIdentity, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey,
+    Provenance, SshPublicKey,
 };
 use woad_identity::{DomainError, RealmId, UserId};
 
@@ -32,7 +32,11 @@ pub(crate) fn parse_certificate(body: &Certificate) -> Result<NewCertificate, Pr
             let matches_pem = |from_names: CertificateIdentity| {
                 (from_names.subject, from_names.issuer) == (parsed.subject.clone(), parsed.issuer.clone())
             };
-            if without_names || from_names().is_ok_and(matches_pem) { Ok(parsed) } else { Err(CertificateError::InvalidName) }
+            if without_names || from_names().is_ok_and(matches_pem) {
+                Ok(parsed)
+            } else {
+                Err(CertificateError::InvalidName)
+            }
         })
     };
     let identity = identity.map_err(|error| DomainError::from(LinkIdentityError::from(error)))?;
@@ -98,22 +102,29 @@ struct IdentityLinker<'a, 't, 'v> {
 
 impl IdentityLinker<'_, '_, '_> {
     fn add_certificate(&mut self, new: &NewCertificate) -> Result<(), HandlerError<Problem>> {
-        let added = user::add_certificate(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
+        let added =
+            user::add_certificate(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
         self.map_conflict(added, new.identity.normalised().identity_key())
     }
 
     fn add_ssh_key(&mut self, new: &NewSshKey) -> Result<(), HandlerError<Problem>> {
-        let added = user::add_ssh_key(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
+        let added =
+            user::add_ssh_key(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
         let key = user::SshKey { fingerprint: new.key.fingerprint().to_owned(), ..user::SshKey::default() };
         self.map_conflict(added, key.identity_key())
     }
 
     fn link_account(&mut self, new: &LinkedIdentity) -> Result<(), HandlerError<Problem>> {
-        let added = user::link_identity(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
+        let added =
+            user::link_identity(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
         self.map_conflict(added, new.identity_key())
     }
 
-    fn map_conflict<T>(&self, added: Result<T, OperationError>, identity: (u8, String, String)) -> Result<(), HandlerError<Problem>> {
+    fn map_conflict<T>(
+        &self,
+        added: Result<T, OperationError>,
+        identity: (u8, String, String),
+    ) -> Result<(), HandlerError<Problem>> {
         let access = self.call.authorize_read(&*self.tx, self.realm)?;
         added.map(drop).map_err(|error| UniqueValue::Identity(identity).build_handler_error(error, access, self.id))
     }
@@ -137,8 +148,9 @@ pub(crate) async fn remove_certificate(call: AdminCall<Certificate>) -> Result<J
 
 pub(crate) async fn add_ssh_key(call: AdminCall<SshKey>) -> Result<Json<UserView>, Problem> {
     let new = parse_ssh_key(&call.body)?;
-    let changed =
-        change_and_show(&call, |tx, realm, id| IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_ssh_key(&new));
+    let changed = change_and_show(&call, |tx, realm, id| {
+        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_ssh_key(&new)
+    });
     changed.await
 }
 
@@ -153,8 +165,9 @@ pub(crate) async fn remove_ssh_key(call: AdminCall<RemoveSshKeyRequest>) -> Resu
 
 pub(crate) async fn link(call: AdminCall<LinkedAccount>) -> Result<Json<UserView>, Problem> {
     let new = to_linked_identity(&call.body);
-    let changed =
-        change_and_show(&call, |tx, realm, id| IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.link_account(&new));
+    let changed = change_and_show(&call, |tx, realm, id| {
+        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.link_account(&new)
+    });
     changed.await
 }
 

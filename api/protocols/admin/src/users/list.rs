@@ -9,7 +9,7 @@ use woad_http::{Problem, UnavailableError};
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::ListField;
-use woad_identity::listing::users::{UserListPage, PageCursor, UserListQuery};
+use woad_identity::listing::users::{PageCursor, UserListPage, UserListQuery};
 use woad_identity::user::Authority;
 
 use super::{MAX_PAGE, UserView};
@@ -28,7 +28,8 @@ pub(crate) struct UserPage {
 }
 
 pub(crate) async fn list(call: AdminCall) -> Result<Json<UserPage>, Problem> {
-    let is_ordered = ["search", "status", "authority", "sort", "reverse"].iter().any(|name| call.query_param(name).is_some());
+    let is_ordered =
+        ["search", "status", "authority", "sort", "reverse"].iter().any(|name| call.query_param(name).is_some());
     match (call.query_param("name"), call.query_param("email")) {
         (Some(_), Some(_)) => Err(bad_request("Specify only one of name and email")),
         (Some(_), None) | (None, Some(_)) if is_ordered => {
@@ -42,7 +43,8 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<UserPage>, Problem> {
 
 async fn list_by_id(call: &ClusterCall, name: Option<&str>, email: Option<&str>) -> Result<UserPage, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after = call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
+    let after =
+        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
     call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
@@ -62,9 +64,13 @@ async fn list_ordered(call: &ClusterCall) -> Result<UserPage, Problem> {
     let query = parse_query(call)?;
     let realm = call.read(|view| call.load_realm(view)).await?.key;
     let (services, authorization) = (&call.running.services, (&realm, &call.caller, Permission::ReadUsers));
-    let page = services.listings.view_complete_at(&services.store, &call.request, authorization, call.freshness(), |access, lists| {
-        build_page(query.fetch_page(&lists.users), access)
-    });
+    let page = services.listings.view_complete_at(
+        &services.store,
+        &call.request,
+        authorization,
+        call.freshness(),
+        |access, lists| build_page(query.fetch_page(&lists.users), access),
+    );
     let page = page.await.map_err(Problem::from)?.ok_or(UnavailableError::STARTING)?;
     Ok(page.value)
 }
@@ -94,7 +100,10 @@ fn parse_query(call: &ClusterCall) -> Result<UserListQuery, Problem> {
         Some("true") => true,
         Some(_) => return Err(bad_request("reverse must be true or false")),
     };
-    let parse_cursor = |text| PageCursor::parse(sort_field, is_reverse, text).ok_or_else(|| bad_request("after must be the value of next in an earlier page with the same sort order"));
+    let parse_cursor = |text| {
+        PageCursor::parse(sort_field, is_reverse, text)
+            .ok_or_else(|| bad_request("after must be the value of next in an earlier page with the same sort order"))
+    };
     let after = call.query_param("after").map(parse_cursor);
     Ok(UserListQuery {
         terms: UserListQuery::parse_terms(call.query_param("search").unwrap_or_default()),

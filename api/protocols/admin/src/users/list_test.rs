@@ -68,7 +68,8 @@ async fn users_are_sorted_searched_and_paginated() {
     // order.
     for order in ["created", "modified", "family-name"] {
         let mut users = collect_all_pages(&node, &format!("sort={order}")).await;
-        let turned: Vec<String> = collect_all_pages(&node, &format!("sort={order}&reverse=true")).await.into_iter().rev().collect();
+        let turned: Vec<String> =
+            collect_all_pages(&node, &format!("sort={order}&reverse=true")).await.into_iter().rev().collect();
         assert_eq!(users, turned, "{order}");
         users.sort();
         assert_eq!(users, ["Zoe", "alice", "bob", "carol"], "{order}");
@@ -119,8 +120,8 @@ async fn invalid_list_query_is_rejected() {
         ("status=ended", "status must be one of active, suspended"),
         ("authority=root", "authority must be one of administrator, reader"),
         ("reverse=perhaps", "reverse must be true or false"),
-        ("sort=created&after=bob", "after: no page of this order ended so"),
-        ("sort=created&email=a@example.org", "go with none of search"),
+        ("sort=created&after=bob", "after must be the value of next in an earlier page"),
+        ("sort=created&email=a@example.org", "can't be combined with search"),
     ] {
         let response = node.get(&format!("/v1/realms/vo/users?{query}")).await;
         assert!(response.status == 400 && response.text.contains(message), "{query}: {}", response.text);

@@ -1,6 +1,8 @@
 //! Handlers for the users of a realm. A path identifies a user by ID, or by `name:` followed by the user name.
 
+pub(crate) mod aup_signatures;
 pub(crate) mod batch;
+mod conflicts;
 pub(crate) mod create;
 pub(crate) mod erasure;
 pub(crate) mod factors;
@@ -8,30 +10,28 @@ pub(crate) mod fields;
 pub(crate) mod held_end_dates;
 #[cfg(test)]
 mod held_end_dates_test;
-mod conflicts;
 pub(crate) mod identity;
 mod list;
 #[cfg(test)]
 mod list_test;
 mod parts;
 pub(crate) mod password;
-pub(crate) mod aup_signatures;
 pub(crate) mod sessions;
 
 use axum::Json;
-use raft_store_core::{AbortError, StoreResponse, Freshness, Read, StoredRecord, Tx, View};
+use raft_store_core::{AbortError, Freshness, Read, StoreResponse, StoredRecord, Tx, View};
 use woad_admin_api::user::{SetEndTimeRequest, SetValueRequest, UserFields};
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
 use woad_identity::realm::Realms;
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::user::{self, Attribute, Authority, Label, Provenance, Users};
 use woad_identity::{RealmId, UserId};
 
-use crate::responses::OptionalResponse;
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
-use erasure::ErasureView;
+use crate::responses::OptionalResponse;
 use conflicts::UniqueValue;
+use erasure::ErasureView;
 
 pub(crate) use fields::UserView;
 pub(crate) use list::list;
@@ -161,8 +161,9 @@ pub(crate) async fn resume(call: AdminCall) -> Result<Json<UserView>, Problem> {
 }
 
 async fn set_status(call: &ClusterCall, active: bool) -> Result<Json<UserView>, Problem> {
-    let changed =
-        change_and_show(call, |tx, realm, id| Ok(user::set_status(tx, &realm.key, id, active, &call.caller).into_result()?));
+    let changed = change_and_show(call, |tx, realm, id| {
+        Ok(user::set_status(tx, &realm.key, id, active, &call.caller).into_result()?)
+    });
     changed.await
 }
 
@@ -178,8 +179,9 @@ pub(crate) async fn clear_end_time(call: AdminCall) -> Result<Json<UserView>, Pr
 }
 
 async fn update_end_time(call: &ClusterCall, end_ms: Option<u64>) -> Result<Json<UserView>, Problem> {
-    let changed =
-        change_and_show(call, |tx, realm, id| Ok(user::set_end_time(tx, &realm.key, id, end_ms, &call.caller).into_result()?));
+    let changed = change_and_show(call, |tx, realm, id| {
+        Ok(user::set_end_time(tx, &realm.key, id, end_ms, &call.caller).into_result()?)
+    });
     changed.await
 }
 

@@ -12,12 +12,12 @@ use woad_identity::link::{self, LinkKind, MAX_LIFETIME};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::password::{self, PasswordHash, check_policy};
 use woad_identity::realm::Realms;
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::{Caller, DomainError, UserId};
 
-use super::{change_user, read_user, read_realm};
-use crate::responses::CreatedResponse;
+use super::{change_user, read_realm, read_user};
 use crate::call::{AdminCall, ClusterCall};
+use crate::responses::CreatedResponse;
 
 /// Hashes a password on the password pool. The caller has checked it against the realm's policy.
 pub(crate) async fn hash_password(call: &ClusterCall, Secret(password): &Secret) -> Result<PasswordHash, Problem> {
@@ -67,7 +67,9 @@ impl PasswordLinkView {
     }
 }
 
-pub(crate) async fn create_link(call: AdminCall<CreatePasswordLinkRequest>) -> Result<CreatedResponse<PasswordLinkView>, Problem> {
+pub(crate) async fn create_link(
+    call: AdminCall<CreatePasswordLinkRequest>,
+) -> Result<CreatedResponse<PasswordLinkView>, Problem> {
     let lifetime = call.body.valid_seconds.map_or(MAX_LIFETIME, Duration::from_secs);
     let token = OpaqueToken::from_random(&call.random_bytes()?);
     let created = change_user(&call, |tx, realm, id| {

@@ -57,14 +57,19 @@ pub(crate) struct TerminateSessionsResponse {
 }
 
 pub(crate) async fn terminate_all(call: AdminCall) -> Result<Json<TerminateSessionsResponse>, Problem> {
-    let terminated =
-        change_user(&call, |tx, realm, id| Ok(session::revoke_all_access(tx, &realm.key, id, &call.caller)?.into_inner()));
+    let terminated = change_user(&call, |tx, realm, id| {
+        Ok(session::revoke_all_access(tx, &realm.key, id, &call.caller)?.into_inner())
+    });
     Ok(Json(TerminateSessionsResponse { ended: terminated.await?.value.1 }))
 }
 
 pub(crate) async fn terminate(call: AdminCall) -> Result<Json<TerminateSessionsResponse>, Problem> {
     let session = SessionId::parse(call.path_param(2));
     let session = session.ok_or_else(|| not_found("session", "no-such-session"))?;
-    change_user(&call, |tx, realm, id| Ok(session::terminate(tx, &realm.key, id, session, &call.caller).into_result()?)).await?;
+    change_user(
+        &call,
+        |tx, realm, id| Ok(session::terminate(tx, &realm.key, id, session, &call.caller).into_result()?),
+    )
+    .await?;
     Ok(Json(TerminateSessionsResponse { ended: 1 }))
 }

@@ -9,7 +9,7 @@ use woad_http::Problem;
 use woad_identity::UserId;
 use woad_identity::step::{OperationError, TransactionStep};
 use woad_identity::user::{self, CertificateIdentity, DistinguishedName};
-use woad_identity::voms::{self, FqanRequest, Fqan, GroupExplanation, FqanKind};
+use woad_identity::voms::{self, Fqan, FqanKind, FqanRequest, GroupExplanation};
 
 use super::{load_vo, parse_vo_name};
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
@@ -54,8 +54,11 @@ pub(crate) async fn list_members(call: AdminCall) -> Result<Json<VoMemberPage>, 
         Ok(page.map_err(|_| not_found("group or role in this VO", "no-such-group"))?)
     });
     let page = page.await?;
-    let view =
-        |item: voms::VoMemberEntry| VoMemberView { user: item.user.to_string(), user_name: item.user_name, subjects: item.subjects };
+    let view = |item: voms::VoMemberEntry| VoMemberView {
+        user: item.user.to_string(),
+        user_name: item.user_name,
+        subjects: item.subjects,
+    };
     let members = page.members.into_iter().map(view).collect();
     Ok(Json(VoMemberPage { members, next: page.next.map(|next| next.to_string()) }))
 }
@@ -107,7 +110,12 @@ fn to_fqan_view(explained: GroupExplanation) -> FqanView {
         Ok((fqan, FqanKind::Role)) => (Some(fqan), "on request, as a role".to_owned()),
         Err(reason) => (None, format!("never: {reason}")),
     };
-    FqanView { group: explained.group, fqan: fqan.map(|fqan| fqan.to_string()), told: attributes, scope: explained.scope }
+    FqanView {
+        group: explained.group,
+        fqan: fqan.map(|fqan| fqan.to_string()),
+        told: attributes,
+        scope: explained.scope,
+    }
 }
 
 pub(crate) async fn explain(call: AdminCall) -> Result<Json<ExplainVomsAttributesResponse>, Problem> {
@@ -119,7 +127,10 @@ pub(crate) async fn explain(call: AdminCall) -> Result<Json<ExplainVomsAttribute
         let certificate = user.row.certificates.iter().find(|item| item.primary).or(user.row.certificates.first());
         let identity = certificate.and_then(|item| CertificateIdentity::from_names(&item.subject, &item.issuer).ok());
         let explain_vo = |vo: raft_store_core::StoredRecord<voms::Vos>| {
-            let attributes = identity.as_ref().map(|item| voms::resolve_attributes(view, &vo, item, &FqanRequest::default())).transpose()?;
+            let attributes = identity
+                .as_ref()
+                .map(|item| voms::resolve_attributes(view, &vo, item, &FqanRequest::default()))
+                .transpose()?;
             let (verdict, reason, fqans) = match attributes {
                 None => ("refused", Some("no certificate is linked to the account".to_owned()), Vec::new()),
                 Some(Err(error)) => ("refused", Some(error.to_string()), Vec::new()),
@@ -128,7 +139,8 @@ pub(crate) async fn explain(call: AdminCall) -> Result<Json<ExplainVomsAttribute
             let groups = access.user_fqans(&vo, user.key.1)?.into_iter().map(to_fqan_view).collect();
             Ok::<_, AbortError>(VoAttributesView { vo: vo.key.1.to_string(), verdict, why: reason, fqans, groups })
         };
-        let vos = voms::list(view)?.into_iter().filter(|vo| vo.key.0 == realm).map(explain_vo).collect::<Result<_, _>>()?;
+        let vos =
+            voms::list(view)?.into_iter().filter(|vo| vo.key.0 == realm).map(explain_vo).collect::<Result<_, _>>()?;
         Ok(ExplainVomsAttributesResponse {
             user: user.key.1.to_string(),
             user_name: user.row.user_name.clone(),
@@ -164,7 +176,8 @@ pub(crate) struct MoveIssuerResponse {
 pub(crate) async fn move_issuer(call: AdminCall<MoveIssuerRequest>) -> Result<Json<MoveIssuerResponse>, Problem> {
     let (after, count) = (parse_cursor(&call)?, call.page_size(MAX_MOVED)?);
     let name = |field: &str, text: &str| {
-        DistinguishedName::parse_lenient(text).map_err(|error| bad_request(format!("{field}: {error}")).with_kind("invalid-name"))
+        DistinguishedName::parse_lenient(text)
+            .map_err(|error| bad_request(format!("{field}: {error}")).with_kind("invalid-name"))
     };
     let (from, to) = (name("from", &call.body.from)?, name("to", &call.body.to)?);
     let users = call.read(|view| {
@@ -178,14 +191,19 @@ pub(crate) async fn move_issuer(call: AdminCall<MoveIssuerRequest>) -> Result<Js
     let mut out = MoveIssuerResponse { moved: 0, kept: Vec::new(), next };
     for (certificates, user) in users {
         let (realm, id) = &user.key;
-        let result = call.transact(|tx| match user::move_issuer(tx, realm, *id, &from, &to, &call.caller).into_result() {
-            Ok(_) => Ok(None),
-            Err(OperationError::Rejected(reason)) => Ok(Some(reason.to_string())),
-            Err(OperationError::Abort(abort)) => Err(abort.into()),
-        });
+        let result =
+            call.transact(|tx| match user::move_issuer(tx, realm, *id, &from, &to, &call.caller).into_result() {
+                Ok(_) => Ok(None),
+                Err(OperationError::Rejected(reason)) => Ok(Some(reason.to_string())),
+                Err(OperationError::Abort(abort)) => Err(abort.into()),
+            });
         match result.await?.value {
             None => out.moved += certificates,
-            Some(reason) => out.kept.push(UnmovedCertificateView { user: id.to_string(), user_name: user.row.user_name, why: reason }),
+            Some(reason) => out.kept.push(UnmovedCertificateView {
+                user: id.to_string(),
+                user_name: user.row.user_name,
+                why: reason,
+            }),
         }
     }
     Ok(Json(out))

@@ -13,13 +13,13 @@ use serde::Serialize;
 use woad_admin_api::voms::{CreateVoRequest, SHOW, UpdateVoRequest};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::voms::{self, VoSettings, Vos};
 use woad_identity::{RealmId, VoName};
 
-use crate::responses::CreatedResponse;
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
-use signer::{parse_signer_files, generate_key, parse_subject};
+use crate::responses::CreatedResponse;
+use signer::{generate_key, parse_signer_files, parse_subject};
 use view::VoView;
 
 fn vo_not_found() -> Problem {
@@ -61,14 +61,16 @@ fn apply_settings(settings: &mut VoSettings, new: &woad_admin_api::voms::VoSetti
 
 pub(crate) async fn create(call: AdminCall<CreateVoRequest>) -> Result<CreatedResponse<VoView>, Problem> {
     let (realm, body) = (call.realm_id()?, &call.body);
-    let rule = "name must be dot-separated labels of lower-case letters, digits and hyphens, each beginning with a letter";
+    let rule =
+        "name must be dot-separated labels of lower-case letters, digits and hyphens, each beginning with a letter";
     let name = VoName::parse(&body.name).map_err(|_| bad_request(rule).with_kind("invalid-vo"))?;
     let mut settings = VoSettings::new(&body.host, body.port);
     apply_settings(&mut settings, &body.settings.0);
     // The private key must not go into the fast hash that identifies a repeated request.
     let without_key = serde_json::to_vec(&CreateVoRequest { key: None, ..body.clone() }).unwrap_or_default();
     let key = call.idempotency_key_for_body(realm.as_str(), &without_key)?;
-    let (imported, subject) = (parse_signer_files(&body.certificate, body.key.as_ref())?, parse_subject(&body.subject)?);
+    let (imported, subject) =
+        (parse_signer_files(&body.certificate, body.key.as_ref())?, parse_subject(&body.subject)?);
     let new = if imported.is_none() { Some(generate_key().await?) } else { None };
     let create_vo = |tx: &mut Tx<'_>| {
         call.load_realm(tx)?;
@@ -87,7 +89,8 @@ pub(crate) async fn create(call: AdminCall<CreateVoRequest>) -> Result<CreatedRe
     };
     view.add_warnings(&warnings);
     if imported.is_none() {
-        view.certificate_request = Some(signer::create_certificate_request(&call, &name, subject.as_ref(), None).await?.value);
+        view.certificate_request =
+            Some(signer::create_certificate_request(&call, &name, subject.as_ref(), None).await?.value);
     }
     let location = Some(SHOW.build_path(&[realm.as_str(), name.as_str()]));
     Ok(CreatedResponse { location, replayed, body: view })

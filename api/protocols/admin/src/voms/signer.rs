@@ -1,12 +1,12 @@
 //! Handlers for the signing keys and certificates of a VO.
 
 use axum::Json;
-use raft_store_core::{StoreResponse, Freshness};
+use raft_store_core::{Freshness, StoreResponse};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::Secret;
-use woad_admin_api::voms::{ImportCertificateRequest, CreateCsrRequest};
-use woad_attribute_certificates::{X500Name, SignerError};
+use woad_admin_api::voms::{CreateCsrRequest, ImportCertificateRequest};
+use woad_attribute_certificates::{SignerError, X500Name};
 use woad_http::services::RandomError;
 use woad_http::{Problem, UnavailableError};
 use woad_identity::step::TransactionStep;
@@ -63,7 +63,9 @@ pub(crate) struct RequestCertificateResponse {
     certificate_request: String,
 }
 
-pub(crate) async fn request_certificate(call: AdminCall<CreateCsrRequest>) -> Result<Json<RequestCertificateResponse>, Problem> {
+pub(crate) async fn request_certificate(
+    call: AdminCall<CreateCsrRequest>,
+) -> Result<Json<RequestCertificateResponse>, Problem> {
     let (name, subject) = (parse_vo_name(&call)?, parse_subject(&call.body.subject)?);
     let new = if call.body.new_key { Some(generate_key().await?) } else { None };
     let result = create_certificate_request(&call, &name, subject.as_ref(), new.as_ref()).await?;

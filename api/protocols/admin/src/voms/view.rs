@@ -68,12 +68,17 @@ impl VoView {
         }
     }
 
-    pub(super) fn new<R: Read>(read: &R, access: ReadAccess<'_, R>, vo: &StoredRecord<Vos>) -> Result<Self, AbortError> {
+    pub(super) fn new<R: Read>(
+        read: &R,
+        access: ReadAccess<'_, R>,
+        vo: &StoredRecord<Vos>,
+    ) -> Result<Self, AbortError> {
         let (name, settings) = (vo.key.1.as_str(), vo.row.settings());
         let (mut warnings, now) = (Vec::new(), read.now().0);
         let group = access.group_by_full_name(name)?.map(|group| group.row.name);
         match group {
-            None => warnings.push(format!("the realm has no top-level group {name}, so this VO has no members: create the group")),
+            None => warnings
+                .push(format!("the realm has no top-level group {name}, so this VO has no members: create the group")),
             Some(found) if found != name => {
                 warnings
                     .push(format!("this VO has no members, because its group is called {found}: rename it to {name}"));

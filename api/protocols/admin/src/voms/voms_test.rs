@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::{TestResponse, TestNode};
+use crate::testing::{TestNode, TestResponse};
 
 const VOS: &str = "/v1/realms/vo/vos";
 const CERTIFICATE: &str = include_str!("../../../../../tests/voms/pki/host.cert.pem");
@@ -45,7 +45,10 @@ async fn new_vo_starts_with_a_certificate_request() {
     let vo = json!({"name": "cms", "host": "voms.example.org", "port": 15000, "settings": {"short_fqans": true}});
     let headers = [("idempotency-key", "k1")];
     let created = node.call("POST", VOS, &headers, &vo.to_string()).await;
-    assert_eq!((created.status.as_u16(), created.headers["location"].to_str().unwrap()), (201, "/v1/realms/vo/vos/cms"));
+    assert_eq!(
+        (created.status.as_u16(), created.headers["location"].to_str().unwrap()),
+        (201, "/v1/realms/vo/vos/cms")
+    );
     let created = created.json();
     assert!(created["certificate_request"].as_str().unwrap().starts_with("-----BEGIN CERTIFICATE REQUEST-----"));
     assert_eq!((&created["settings"]["short_fqans"], &created["signer"]), (&json!(true), &Value::Null));
@@ -98,12 +101,12 @@ async fn invalid_requests_are_rejected_with_a_reason() {
         (with(new("other", 1), json!({"settings": {"max_lifetime_seconds": 1}})), 400, "invalid-vo", "10 minutes"),
         (with(new("other", 1), json!({"subject": "x"})), 400, "invalid-vo", "subject"),
         (with(new("other", 1), json!({"certificate": CERTIFICATE})), 400, "unusable-signer", "none of the VO's keys"),
-        (with(new("other", 1), json!({"key": KEY})), 400, "unusable-signer", "no certificate in PEM"),
+        (with(new("other", 1), json!({"key": KEY})), 400, "unusable-signer", "no PEM certificate found"),
         (
             with(new("other", 1), json!({"certificate": CERTIFICATE, "key": KEY, "host": "x.example"})),
             400,
             "unusable-signer",
-            "order one that names x.example",
+            "order one that includes x.example",
         ),
     ] {
         let rejection = post(&node, VOS, body.clone()).await;

@@ -9,7 +9,7 @@ use woad_identity::user::{self, Provenance};
 use super::load_user;
 use crate::fields::{SetAttributeRequest, parse_account_id};
 use crate::objects::AttributeObject;
-use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
 
 const PATH: &str = "/iam/account/{id}/attributes";
 

@@ -13,7 +13,7 @@ use woad_identity::{DomainError, GroupId};
 use super::load_user;
 use crate::fields::parse_account_id;
 use crate::objects;
-use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
 
 /// Maximum length of an authority in characters: the size of INDIGO IAM's database column.
 const MAX_AUTHORITY_CHARS: usize = 128;
@@ -35,14 +35,20 @@ pub(super) struct AuthoritiesView {
     authorities: Vec<String>,
 }
 
-pub(super) fn load_authorities<R: Read>(access: ReadAccess<'_, R>, user: &StoredRecord<Users>) -> Result<AuthoritiesView, AbortError> {
+pub(super) fn load_authorities<R: Read>(
+    access: ReadAccess<'_, R>,
+    user: &StoredRecord<Users>,
+) -> Result<AuthoritiesView, AbortError> {
     Ok(AuthoritiesView { authorities: objects::to_authorities(&access.user_roles(user)?) })
 }
 
 async fn list(call: IamCall) -> Result<Json<AuthoritiesView>, IamError> {
     let id = parse_account_id(&call, 0)?;
     let permission = Permission::ReadAccount(id);
-    call.read(|view| Ok(Json(load_authorities(call.authorize_read(view, permission)?, &load_user(&call, view, permission, id)?)?))).await
+    call.read(|view| {
+        Ok(Json(load_authorities(call.authorize_read(view, permission)?, &load_user(&call, view, permission, id)?)?))
+    })
+    .await
 }
 
 /// Returns the role in the request and its original text. The role is `None` for `ROLE_USER`, which every user has.

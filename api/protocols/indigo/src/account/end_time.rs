@@ -10,7 +10,7 @@ use woad_identity::user;
 use super::load_user;
 use crate::fields::parse_account_id;
 use crate::objects::TimestampInput;
-use crate::operation::{IamCall, EmptyResponse};
+use crate::operation::{EmptyResponse, IamCall};
 
 /// An account's new end time.
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]

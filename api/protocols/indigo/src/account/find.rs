@@ -4,13 +4,15 @@ use axum::Json;
 use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::listing::{SearchResults, RealmLists};
+use woad_identity::listing::{RealmLists, SearchResults};
 use woad_identity::step::HandlerError;
 use woad_identity::user::{Authority, DistinguishedName, Users};
 use woad_identity::{GroupId, UserId};
 
-use crate::objects::{UserObject, ObjectRenderer};
-use crate::operation::{IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, ScimResponse, load_each};
+use crate::objects::{ObjectRenderer, UserObject};
+use crate::operation::{
+    IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, ScimResponse, load_each,
+};
 
 const INVALID_REQUEST: &str = "Invalid find account request";
 const PAGE_PARAMS: &[&str] = &["filter", "count", "startIndex"];
@@ -33,7 +35,10 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
         .with(&find("/iam/account/find/byuuid/{id}", "Find a user by ID", &[]), find_by_id)
         .with(&find("/iam/account/find/byauthority", "Find users by authority", authority), find_by_authority)
         .with(&find("/iam/account/find/bygroup/{group}", "Find the users in a group", PAGE_PARAMS), find_by_group)
-        .with(&find("/iam/account/find/notingroup/{group}", "Find the users who are not in a group", PAGE_PARAMS), find_not_in_group)
+        .with(
+            &find("/iam/account/find/notingroup/{group}", "Find the users who are not in a group", PAGE_PARAMS),
+            find_not_in_group,
+        )
 }
 
 /// Returns the user that `find` finds. If several users share an email address, all of them are returned.
@@ -71,7 +76,8 @@ async fn find_by_id(call: IamCall) -> UserListResult {
 async fn find_by_subject(call: IamCall) -> UserListResult {
     let subject = DistinguishedName::parse_lenient(call.required_param("certificateSubject")?).ok();
     find_exact(&call, |access| {
-        let holders = subject.as_ref().map(|subject| access.certificates_by_subject(subject)).transpose()?.unwrap_or_default();
+        let holders =
+            subject.as_ref().map(|subject| access.certificates_by_subject(subject)).transpose()?.unwrap_or_default();
         load_each(holders, |(holder, _)| access.user(holder))
     })
     .await
@@ -108,13 +114,19 @@ async fn find_by_authority(call: IamCall) -> UserListResult {
             let managers: Vec<_> = access.managers(*group)?.into_iter().map(|manager| manager.key.2.0).collect();
             Ok(lists.search_users_among(&managers, "", page.range()))
         }
-        _ => Err(IamError::bad_request(format!("{INVALID_REQUEST}: authority is none of admin, reader, user and gm:<group>")).into()),
+        _ => Err(IamError::bad_request(format!(
+            "{INVALID_REQUEST}: authority is none of admin, reader, user and gm:<group>"
+        ))
+        .into()),
     })
     .await
 }
 
 /// Returns the IDs of the members of the group in the path.
-fn load_member_ids(call: &MemberCall, access: ReadAccess<'_, View<'_>>) -> Result<Vec<[u8; 16]>, HandlerError<IamError>> {
+fn load_member_ids(
+    call: &MemberCall,
+    access: ReadAccess<'_, View<'_>>,
+) -> Result<Vec<[u8; 16]>, HandlerError<IamError>> {
     let text = call.path_param(0);
     let unknown = || IamError::bad_request(format!("Group does not exist: {text}"));
     let group = GroupId::parse(text).map_err(|_| unknown())?;
@@ -125,11 +137,17 @@ fn load_member_ids(call: &MemberCall, access: ReadAccess<'_, View<'_>>) -> Resul
 async fn find_by_group(call: IamCall) -> UserListResult {
     let page = PageRange::parse_strict(&call, INVALID_REQUEST)?;
     let text = call.param("filter").unwrap_or_default();
-    find_page(&call, page, |access, lists| Ok(lists.search_users_among(&load_member_ids(&call, access)?, text, page.range()))).await
+    find_page(&call, page, |access, lists| {
+        Ok(lists.search_users_among(&load_member_ids(&call, access)?, text, page.range()))
+    })
+    .await
 }
 
 async fn find_not_in_group(call: IamCall) -> UserListResult {
     let page = PageRange::parse_strict(&call, INVALID_REQUEST)?;
     let text = call.param("filter").unwrap_or_default();
-    find_page(&call, page, |access, lists| Ok(lists.search_users_excluding(&load_member_ids(&call, access)?, text, page.range()))).await
+    find_page(&call, page, |access, lists| {
+        Ok(lists.search_users_excluding(&load_member_ids(&call, access)?, text, page.range()))
+    })
+    .await
 }

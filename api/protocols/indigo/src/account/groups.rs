@@ -13,7 +13,7 @@ use woad_identity::{GroupId, UserId, group};
 use super::load_user;
 use crate::fields::{parse_account_id, parse_group_id as named_group};
 use crate::objects::{LabelObject, format_timestamp};
-use crate::operation::{IamCall, EmptyResponse, ListResponse, MemberCall, Operation, OperationTable, PageRange};
+use crate::operation::{EmptyResponse, IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange};
 
 const PATH: &str = "/iam/account/{id}/groups";
 const ITEM_PATH: &str = "/iam/account/{id}/groups/{group}";
@@ -49,7 +49,12 @@ struct ParentGroupView {
     name: String,
 }
 
-fn load_membership<R: Read>(access: ReadAccess<'_, R>, user: UserId, id: GroupId, name: String) -> Result<Option<MembershipView>, AbortError> {
+fn load_membership<R: Read>(
+    access: ReadAccess<'_, R>,
+    user: UserId,
+    id: GroupId,
+    name: String,
+) -> Result<Option<MembershipView>, AbortError> {
     let (Some(group), Some(member)) = (access.group(id)?, access.membership(user, id)?) else { return Ok(None) };
     let parent = |parent: GroupId| -> Result<Option<ParentGroupView>, AbortError> {
         Ok(access.full_name(parent)?.map(|name| ParentGroupView { uuid: parent.to_string(), name }))
@@ -65,12 +70,14 @@ fn load_membership<R: Read>(access: ReadAccess<'_, R>, user: UserId, id: GroupId
 }
 
 async fn list_page(call: &MemberCall, id: UserId) -> Result<Json<ListResponse<MembershipView>>, IamError> {
-    let (page, permission) = (PageRange::parse_strict(call, "Invalid pagination request")?, Permission::ReadUserGroups(id));
+    let (page, permission) =
+        (PageRange::parse_strict(call, "Invalid pagination request")?, Permission::ReadUserGroups(id));
     call.read(|view| {
         load_user(call, view, permission, id)?;
         let access = call.authorize_read(view, permission)?;
         let (total, groups) = page.slice(access.user_groups(id)?);
-        let groups = groups.into_iter().filter_map(|entry| load_membership(access, id, entry.id, entry.full_name).transpose());
+        let groups =
+            groups.into_iter().filter_map(|entry| load_membership(access, id, entry.id, entry.full_name).transpose());
         // The response counts from 0 although the request counts from 1, as in INDIGO IAM.
         Ok(Json(page.to_response(total, groups.collect::<Result<_, _>>()?).with_zero_based_index()))
     })
@@ -102,7 +109,8 @@ async fn add_member(call: IamCall) -> Result<EmptyResponse<201>, IamError> {
     let ids = parse_ids(&call);
     let done = call.transact(|tx| {
         let (user, group) = require_user_and_group(&call, tx, &ids)?;
-        group::add_member(tx, call.realm_id(), user, group, None, Provenance::Administrator, &call.caller).into_result()?;
+        group::add_member(tx, call.realm_id(), user, group, None, Provenance::Administrator, &call.caller)
+            .into_result()?;
         Ok(())
     });
     done.await.map(|_| EmptyResponse)

@@ -9,7 +9,7 @@ use woad_identity::user;
 use super::load_user;
 use crate::fields::{LabelView, SetLabelRequest, parse_account_id};
 use crate::objects::LabelObject;
-use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
 
 const PATH: &str = "/iam/account/{id}/labels";
 

@@ -36,7 +36,9 @@ async fn unlink_certificate(call: IamCall) -> Result<(), IamError> {
                 Err(UnlinkOwnIdentityError::LastSignInMethod) => {
                     return Err(IamError::conflict(UnlinkOwnIdentityError::LastSignInMethod.to_string()).into());
                 }
-                Err(UnlinkOwnIdentityError::Unlink(error)) => return Err(IamError::from(DomainError::from(error)).into()),
+                Err(UnlinkOwnIdentityError::Unlink(error)) => {
+                    return Err(IamError::from(DomainError::from(error)).into());
+                }
             }
         }
         Ok(())

@@ -10,7 +10,7 @@ use woad_identity::{DomainError, GroupId, UserId};
 
 use super::groups::not_found_to_bad_request;
 use crate::fields::parse_account_id;
-use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
 
 const PATH: &str = "/iam/account/{id}/managed-groups";
 const ITEM_PATH: &str = "/iam/account/{id}/managed-groups/{group}";
@@ -50,7 +50,8 @@ async fn list(call: IamCall) -> Result<Json<ManagedGroups>, IamError> {
         let user = access.user(id)?.ok_or_else(|| IamError::bad_request(format!("Account not found for id '{id}'")))?;
         let managed = access.managed_groups(id)?;
         let all = lists.search_groups("", 0..usize::MAX).ids.into_iter().filter_map(|group| {
-            let summarize = |name| GroupSummary { name, id: GroupId(group).to_string(), description: None, parent: None };
+            let summarize =
+                |name| GroupSummary { name, id: GroupId(group).to_string(), description: None, parent: None };
             lists.group_name(&group).map(|name| (managed.contains(&GroupId(group)), summarize(name)))
         });
         let (managed, others): (Vec<_>, Vec<_>) = all.partition(|(is_managed, _)| *is_managed);
@@ -70,7 +71,8 @@ async fn set_manager(call: &IamCall, grant: bool) -> Result<(), IamError> {
     let done = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Administer)?;
         let user: UserId = user.clone()?;
-        let person = access.user(user)?.ok_or_else(|| IamError::bad_request(format!("Account not found for id '{user}'")))?;
+        let person =
+            access.user(user)?.ok_or_else(|| IamError::bad_request(format!("Account not found for id '{user}'")))?;
         let text = call.path_param(1);
         let no_group = || IamError::bad_request(format!("Group '{text}' not found"));
         let group = GroupId::parse(text).map_err(|_| no_group())?;

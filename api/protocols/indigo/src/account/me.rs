@@ -11,5 +11,8 @@ use crate::operation::IamCall;
 pub(super) async fn list_authorities(call: IamCall) -> Result<Json<AuthoritiesView>, IamError> {
     let id = call.require_user()?;
     let permission = Permission::ReadAccount(id);
-    call.read(|view| Ok(Json(load_authorities(call.authorize_read(view, permission)?, &load_user(&call, view, permission, id)?)?))).await
+    call.read(|view| {
+        Ok(Json(load_authorities(call.authorize_read(view, permission)?, &load_user(&call, view, permission, id)?)?))
+    })
+    .await
 }

@@ -31,6 +31,11 @@ pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
 }
 
 /// Loads a user, if the caller has this permission.
-fn load_user(call: &MemberCall, read: &impl Read, permission: Permission, id: UserId) -> Result<StoredRecord<Users>, HandlerError<IamError>> {
+fn load_user(
+    call: &MemberCall,
+    read: &impl Read,
+    permission: Permission,
+    id: UserId,
+) -> Result<StoredRecord<Users>, HandlerError<IamError>> {
     Ok(call.authorize_read(read, permission)?.user(id)?.ok_or_else(|| account_not_found(&id.to_string()))?)
 }

@@ -4,7 +4,7 @@ use axum::Json;
 use woad_http::IamError;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
-use woad_identity::listing::{UserSearch, SearchOrder};
+use woad_identity::listing::{SearchOrder, UserSearch};
 
 use crate::objects::UserObject;
 use crate::operation::{IamCall, ListResponse, Operation, OperationTable, PageRange};
@@ -28,8 +28,10 @@ async fn search_users(call: IamCall) -> Result<Json<ListResponse<UserObject>>, I
         Permission::SearchUsers,
         page,
         |access, lists| {
-            Ok(lists
-                .search_users(&UserSearch { text, sort_by: by, descending, summary_only: access.is_summary_only() }, page.range()))
+            Ok(lists.search_users(
+                &UserSearch { text, sort_by: by, descending, summary_only: access.is_summary_only() },
+                page.range(),
+            ))
         },
         |access, renderer, id| access.user(UserId(id))?.map(|user| renderer.render_user_summary(&user)).transpose(),
     );

@@ -26,7 +26,10 @@ pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
         .with(&Operation::post(OWN_SIGNATURE_PATH, "Sign the AUP"), signature::sign)
         .with(&Operation::get(OWN_SIGNATURE_PATH, "Get your own AUP signature"), signature::show_own)
         .with(&Operation::get(SIGNATURE_PATH, "Get a user's AUP signature"), signature::show)
-        .with(&Operation::patch(SIGNATURE_PATH, "Record an AUP signature on a user's behalf"), signature::sign_on_behalf)
+        .with(
+            &Operation::patch(SIGNATURE_PATH, "Record an AUP signature on a user's behalf"),
+            signature::sign_on_behalf,
+        )
         .with(&Operation::delete(SIGNATURE_PATH, "Ask a user to sign the AUP again"), signature::request_signature)
 }
 

@@ -3,9 +3,9 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_http::IamError;
+use woad_identity::aup::{AcceptableUsePolicy, AupPatch};
 use woad_identity::discovery::endpoint_url;
 use woad_identity::realm::Realm;
-use woad_identity::aup::{AcceptableUsePolicy, AupPatch};
 use woad_identity::user::is_web_url;
 
 use crate::objects::format_timestamp;
@@ -103,7 +103,8 @@ impl SetAupRequest {
             }
             Err(_) => return Err(invalid_aup("signatureValidityInDays is too large")),
         };
-        let reminder_days = self.aup_reminders_in_days.as_deref().map(|text| parse_reminders(text, days)).transpose()?;
+        let reminder_days =
+            self.aup_reminders_in_days.as_deref().map(|text| parse_reminders(text, days)).transpose()?;
         Ok(AupPatch {
             url,
             text: self.text.clone(),

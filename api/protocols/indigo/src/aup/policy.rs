@@ -4,11 +4,11 @@ use axum::Json;
 use raft_store_core::Freshness;
 use woad_http::{IamError, PublicCall, Services};
 use woad_identity::access::Permission;
-use woad_identity::aup::{self, SignatureRenewal, AcceptableUsePolicy, AupPatch};
+use woad_identity::aup::{self, AcceptableUsePolicy, AupPatch, SignatureRenewal};
 
 use super::object::{AupView, SetAupRequest};
 use super::{aup_not_defined, map_aup_error};
-use crate::operation::{IamCall, EmptyResponse};
+use crate::operation::{EmptyResponse, IamCall};
 
 pub(super) async fn show(services: Services, call: PublicCall) -> Result<Json<AupView>, IamError> {
     let (request, realm) = (call.context.store_request(), &call.realm);

@@ -12,8 +12,8 @@ use woad_identity::step::HandlerError;
 
 use super::object::AupView;
 use super::{account_not_found, aup_not_defined, map_signature_error};
-use crate::objects::{TimestampInput, ObjectRenderer, format_timestamp};
-use crate::operation::{IamCall, EmptyResponse, CreatedResponse, MemberCall};
+use crate::objects::{ObjectRenderer, TimestampInput, format_timestamp};
+use crate::operation::{CreatedResponse, EmptyResponse, IamCall, MemberCall};
 
 /// The user who signed.
 #[derive(Debug, Serialize, JsonSchema)]
@@ -49,7 +49,12 @@ fn parse_account_id(call: &MemberCall) -> Result<UserId, IamError> {
     UserId::parse(id).map_err(|_| account_not_found(id))
 }
 
-fn load_signature(call: &MemberCall, read: &impl Read, permission: Permission, id: UserId) -> Result<SignatureView, HandlerError<IamError>> {
+fn load_signature(
+    call: &MemberCall,
+    read: &impl Read,
+    permission: Permission,
+    id: UserId,
+) -> Result<SignatureView, HandlerError<IamError>> {
     let (realm, access) = (call.load_realm(read)?, call.authorize_read(read, permission)?);
     let user = access.user(id)?.ok_or_else(|| account_not_found(&id.to_string()))?;
     let aup = AupView::new(&realm.row, aup::get(read, &realm.key)?.ok_or_else(aup_not_defined)?);
@@ -69,7 +74,8 @@ pub(super) async fn show_own(call: IamCall) -> Result<Json<SignatureView>, IamEr
 
 pub(super) async fn show(call: IamCall) -> Result<Json<SignatureView>, IamError> {
     let id = parse_account_id(&call)?;
-    let permission = if call.caller.user_id() == Some(id) { Permission::ReadUser(id) } else { Permission::ReadAccount(id) };
+    let permission =
+        if call.caller.user_id() == Some(id) { Permission::ReadUser(id) } else { Permission::ReadAccount(id) };
     call.read(|view| load_signature(&call, view, permission, id)).await.map(Json)
 }
 
@@ -83,7 +89,9 @@ pub(super) async fn sign(call: IamCall) -> Result<EmptyResponse<201>, IamError> 
     done.await.map(|_| EmptyResponse)
 }
 
-pub(super) async fn sign_on_behalf(call: IamCall<RecordSignatureRequest>) -> Result<CreatedResponse<SignatureView>, IamError> {
+pub(super) async fn sign_on_behalf(
+    call: IamCall<RecordSignatureRequest>,
+) -> Result<CreatedResponse<SignatureView>, IamError> {
     let at = if call.has_body() { call.body(Permission::Administer).await? } else { RecordSignatureRequest::default() };
     let id = parse_account_id(&call);
     let done = call.transact(|tx| {

@@ -5,7 +5,7 @@ use woad_identity::aup::{self, AupPatch};
 use woad_identity::{Caller, UserId};
 use woad_test_realm::vo;
 
-use crate::testing::{ADMIN, TestCaller, MANAGER, MIRA, USER, Fixture};
+use crate::testing::{ADMIN, Fixture, MANAGER, MIRA, TestCaller, USER};
 
 const AUP: &str = "/iam/aup";
 
@@ -97,7 +97,10 @@ async fn users_sign_and_administrators_sign_on_their_behalf() {
     assert_eq!(get_json(&fixture, TestCaller::Session(MIRA), own).await, (404, none));
     // The dashboard sends a time, which is ignored.
     let body = r#"{"signatureTime":"2020-01-01T00:00:00Z"}"#;
-    assert_eq!(fixture.send(TestCaller::UserToken(MIRA, "openid iam:self.write"), "POST", own, &[], body).await.status, 201);
+    assert_eq!(
+        fixture.send(TestCaller::UserToken(MIRA, "openid iam:self.write"), "POST", own, &[], body).await.status,
+        201
+    );
     let (status, signature) = get_json(&fixture, TestCaller::Session(MIRA), own).await;
     assert_eq!(status, 200);
     assert_eq!(
@@ -117,7 +120,11 @@ async fn users_sign_and_administrators_sign_on_their_behalf() {
     let nobody = UserId([9; 16]);
     let unknown = json!({ "error": format!("Account not found for id: {nobody}") });
     for (method, body) in [("GET", Value::Null), ("PATCH", Value::Null), ("DELETE", Value::Null)] {
-        assert_eq!(fixture.send_change(method, &signature_path(nobody), body).await, (404, unknown.clone()), "{method}");
+        assert_eq!(
+            fixture.send_change(method, &signature_path(nobody), body).await,
+            (404, unknown.clone()),
+            "{method}"
+        );
     }
     assert_eq!(fixture.send_change("DELETE", &signature_path(MIRA), Value::Null).await.0, 204);
     assert_eq!(fixture.send_change("GET", &signature_path(MIRA), Value::Null).await.0, 404);
@@ -129,7 +136,12 @@ async fn only_administrators_change_the_aup_and_others_signatures() {
     fixture.send_change("POST", AUP, new_aup()).await;
     fixture.send_change("PATCH", &format!("/iam/aup/signature/{MIRA}"), Value::Null).await;
     let signature = format!("/iam/aup/signature/{MIRA}");
-    for by in [TestCaller::Session(USER), TestCaller::Session(MANAGER), TestCaller::UserToken(ADMIN, "openid"), TestCaller::ClientToken("iam:admin.read")] {
+    for by in [
+        TestCaller::Session(USER),
+        TestCaller::Session(MANAGER),
+        TestCaller::UserToken(ADMIN, "openid"),
+        TestCaller::ClientToken("iam:admin.read"),
+    ] {
         for (method, path) in [
             ("POST", AUP),
             ("PATCH", AUP),

@@ -13,12 +13,16 @@ use crate::fields::LenientString;
 const OFFLINE_SCOPE_AND_GRANT: (&str, &str) = ("offline_access", "refresh_token");
 
 /// Deserializes null as the empty value.
-fn deserialize_or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(deserializer: D) -> Result<T, D::Error> {
+fn deserialize_or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
+    deserializer: D,
+) -> Result<T, D::Error> {
     Ok(Option::deserialize(deserializer)?.unwrap_or_default())
 }
 
 /// Deserializes null as the empty value, for fields where it matters whether they were sent at all.
-fn deserialize_present<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(deserializer: D) -> Result<Option<T>, D::Error> {
+fn deserialize_present<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(
+    deserializer: D,
+) -> Result<Option<T>, D::Error> {
     deserialize_or_default(deserializer).map(Some)
 }
 
@@ -166,10 +170,15 @@ impl SaveClientRequest {
         let defaults = TokenLifetimes::from_realm(realm);
         // A client without its own lifetime is shown with the realm's default, which must not become its own when it is
         // sent back.
-        let lifetime = |new: LifetimeSeconds, old: u32, defaults| Some(if old == 0 && new.0 == defaults { 0 } else { new.0 });
-        let has_offline_scope = |scopes: &str| scopes.split_whitespace().any(|scope| scope == OFFLINE_SCOPE_AND_GRANT.0);
+        let lifetime =
+            |new: LifetimeSeconds, old: u32, defaults| Some(if old == 0 && new.0 == defaults { 0 } else { new.0 });
+        let has_offline_scope =
+            |scopes: &str| scopes.split_whitespace().any(|scope| scope == OFFLINE_SCOPE_AND_GRANT.0);
         let mut grants = self.grant_types.0;
-        if has_offline_scope(&self.scope) && !has_offline_scope(&old.scope) && !grants.iter().any(|grant| grant == OFFLINE_SCOPE_AND_GRANT.1) {
+        if has_offline_scope(&self.scope)
+            && !has_offline_scope(&old.scope)
+            && !grants.iter().any(|grant| grant == OFFLINE_SCOPE_AND_GRANT.1)
+        {
             grants.push(OFFLINE_SCOPE_AND_GRANT.1.to_owned());
         }
         let has_jwks_uri = self.jwks_uri.as_ref().is_some_and(|uri| !uri.is_empty());

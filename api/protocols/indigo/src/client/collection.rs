@@ -7,9 +7,11 @@ use woad_identity::access::Permission;
 use woad_identity::client::{self, ClientSecret, CreateClientError, MIN_SECRET_CHARS, NewClient, to_object};
 
 use super::body::SaveClientRequest;
-use super::search::{scan_clients, search_page, parse_base_search};
+use super::search::{parse_base_search, scan_clients, search_page};
 use super::view::{ClientView, LegacyClientView};
-use crate::operation::{IamCall, ListResponse, CreatedResponse, Operation, OperationTable, PageRange, DEFAULT_PAGE_SIZE};
+use crate::operation::{
+    CreatedResponse, DEFAULT_PAGE_SIZE, IamCall, ListResponse, Operation, OperationTable, PageRange,
+};
 
 const PATH: &str = "/iam/api/clients";
 
@@ -32,7 +34,9 @@ async fn create(call: IamCall<SaveClientRequest>) -> Result<CreatedResponse<Clie
     let body = call.body(Permission::ManageClients).await?;
     let id = match body.client_id.trim() {
         "" => Ok(ClientId::from_random(call.services.random()?)),
-        id => ClientId::parse(id).map_err(|_| IamError::bad_request("client_id: visible ASCII, at most 256 characters")),
+        id => {
+            ClientId::parse(id).map_err(|_| IamError::bad_request("client_id: visible ASCII, at most 256 characters"))
+        }
     };
     let secret = match body.client_secret.as_str() {
         "" => Ok(ClientSecret::from_random(&call.services.random()?)),

@@ -1,16 +1,19 @@
 //! Tests of the client representation, and that saving an unchanged client changes nothing.
 
 use serde_json::{Value, json};
-use woad_identity::client::{AuthMethod, PresentedCredentials, ClientProof, authenticate};
+use woad_identity::client::{AuthMethod, ClientProof, PresentedCredentials, authenticate};
 use woad_test_realm::vo;
 
-use crate::testing::{ADMIN, TestCaller, Fixture};
+use crate::testing::{ADMIN, Fixture, TestCaller};
 
 const KEYS: &str = r#"{"keys":[{"kty":"OKP","crv":"Ed25519","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}"#;
 
 impl Fixture {
     fn is_valid_secret(&self, client: &str, secret: &str) -> bool {
-        let presented = PresentedCredentials { client_id: client, proof: ClientProof::Secret(secret, AuthMethod::ClientSecretBasic) };
+        let presented = PresentedCredentials {
+            client_id: client,
+            proof: ClientProof::Secret(secret, AuthMethod::ClientSecretBasic),
+        };
         self.memory.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().is_ok()
     }
 
@@ -166,7 +169,11 @@ async fn client_tokens_and_secrets_are_revoked() {
         let fixture = &fixture;
         async move {
             let bearer = format!("Bearer {token}");
-            fixture.send(TestCaller::Anonymous, "GET", "/iam/api/clients", &[("authorization", &bearer)], "").await.status == 200
+            fixture
+                .send(TestCaller::Anonymous, "GET", "/iam/api/clients", &[("authorization", &bearer)], "")
+                .await
+                .status
+                == 200
         }
     };
     let as_admin = TestCaller::Session(ADMIN);

@@ -1,9 +1,9 @@
 //! Client endpoints, one path per file.
 
-mod collection;
 mod body;
-mod owned;
+mod collection;
 mod item;
+mod owned;
 mod owners;
 mod search;
 mod secret;
@@ -11,9 +11,9 @@ mod status;
 mod view;
 
 #[cfg(test)]
-mod owners_test;
-#[cfg(test)]
 mod format_test;
+#[cfg(test)]
+mod owners_test;
 
 use raft_store_core::{Read, StoredRecord};
 use woad_http::IamError;
@@ -27,14 +27,24 @@ use crate::operation::{MemberCall, OperationTable};
 const CLIENT_PATH: &str = "/iam/api/clients/{client}";
 
 pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
-    [collection::add_operations, item::add_operations, secret::add_operations, status::add_operations, owners::add_operations]
-        .into_iter()
-        .chain([search::add_operations, owned::add_operations])
-        .fold(all, |all, add| add(all))
+    [
+        collection::add_operations,
+        item::add_operations,
+        secret::add_operations,
+        status::add_operations,
+        owners::add_operations,
+    ]
+    .into_iter()
+    .chain([search::add_operations, owned::add_operations])
+    .fold(all, |all, add| add(all))
 }
 
 /// Loads the client in the path, if the caller has this permission.
-fn load_client(call: &MemberCall, read: &impl Read, permission: Permission) -> Result<StoredRecord<Clients>, HandlerError<IamError>> {
+fn load_client(
+    call: &MemberCall,
+    read: &impl Read,
+    permission: Permission,
+) -> Result<StoredRecord<Clients>, HandlerError<IamError>> {
     let (access, text) = (call.authorize_read(read, permission)?, call.path_param(0));
     let unknown = || IamError::not_found(format!("Client not found for clientId: {text}"));
     let id = ClientId::parse(text).map_err(|_| unknown())?;

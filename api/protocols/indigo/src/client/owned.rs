@@ -8,14 +8,19 @@ use woad_identity::client::to_object;
 use woad_identity::{ClientId, UserId};
 
 use super::view::OwnedClientView;
-use crate::fields::{parse_account_id, account_not_found};
-use crate::operation::{IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, DEFAULT_PAGE_SIZE, load_each};
+use crate::fields::{account_not_found, parse_account_id};
+use crate::operation::{
+    DEFAULT_PAGE_SIZE, IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, load_each,
+};
 
 const PAGE_PARAMS: &[&str] = &["count", "startIndex"];
 
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get("/iam/account/me/clients", "List the clients that you own").query(PAGE_PARAMS), list_own)
-        .with(&Operation::get("/iam/account/{id}/clients", "List the clients that a user owns").query(PAGE_PARAMS), list)
+        .with(
+            &Operation::get("/iam/account/{id}/clients", "List the clients that a user owns").query(PAGE_PARAMS),
+            list,
+        )
 }
 
 async fn list_page(call: &MemberCall, owner: UserId) -> Result<Json<ListResponse<OwnedClientView>>, IamError> {

@@ -10,8 +10,11 @@ use woad_identity::{ClientId, UserId};
 
 use super::load_client;
 use crate::fields::account_not_found;
-use crate::objects::{UserObject, ObjectRenderer};
-use crate::operation::{IamCall, EmptyResponse, ListResponse, MemberCall, Operation, OperationTable, PageRange, DEFAULT_PAGE_SIZE, load_each};
+use crate::objects::{ObjectRenderer, UserObject};
+use crate::operation::{
+    DEFAULT_PAGE_SIZE, EmptyResponse, IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange,
+    load_each,
+};
 
 const PATH: &str = "/iam/api/clients/{client}/owners";
 const ITEM_PATH: &str = "/iam/api/clients/{client}/owners/{account}";

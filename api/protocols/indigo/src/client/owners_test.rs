@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::{TestCaller, CLIENT_ADMIN, MANAGER, MIRA, USER, Fixture};
+use crate::testing::{CLIENT_ADMIN, Fixture, MANAGER, MIRA, TestCaller, USER};
 
 impl Fixture {
     /// Returns the IDs of the clients that a user owns.

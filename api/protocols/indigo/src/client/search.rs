@@ -16,8 +16,7 @@ const MAX_SEARCH_CHARS: usize = 256;
 const INVALID_REQUEST: &str = "Invalid find client request";
 
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    let search =
-        Operation::get("/iam/api/search/clients", "Search clients by name, ID or another field");
+    let search = Operation::get("/iam/api/search/clients", "Search clients by name, ID or another field");
     let query =
         &["search", "searchType", "accountId", "drOnly", "sortProperties", "sortDirection", "count", "startIndex"];
     all.with(&search.query(query), search_clients)
@@ -28,8 +27,9 @@ pub(super) async fn scan_clients<K: Send>(
     call: &MemberCall,
     map_client: impl Fn(ReadAccess<'_, View<'_>>, StoredRecord<Clients>) -> Result<Option<K>, AbortError> + Send + Sync,
 ) -> Result<Vec<K>, IamError> {
-    let page =
-        |access: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| access.clients(after.map(|(_, id)| id), MAX_PAGE);
+    let page = |access: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| {
+        access.clients(after.map(|(_, id)| id), MAX_PAGE)
+    };
     call.scan::<Clients, K>(Permission::ReadClients, TOO_MANY, page, map_client).await
 }
 

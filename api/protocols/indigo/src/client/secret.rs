@@ -9,12 +9,11 @@ use woad_identity::step::TransactionStep;
 
 use super::load_client;
 use super::view::ClientView;
-use crate::operation::{IamCall, CreatedResponse, Operation, OperationTable};
+use crate::operation::{CreatedResponse, IamCall, Operation, OperationTable};
 
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let token = Operation::post("/iam/api/clients/{client}/rat", "Issue a new registration access token for a client");
-    let reset =
-        "Reset a client: revoke its secret, registration access token and all tokens, enable it, and return \
+    let reset = "Reset a client: revoke its secret, registration access token and all tokens, enable it, and return \
          its new secret";
     all.with(&Operation::post("/iam/api/clients/{client}/secret", "Generate a new secret for a client"), rotate_secret)
         .with(&token, rotate_registration_token)
@@ -26,7 +25,8 @@ async fn rotate_secret(call: IamCall) -> Result<CreatedResponse<ClientView>, Iam
     let done = call.transact(|tx| {
         let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
         let revocation = RevocationScope::SecretOnly;
-        let client = client::rotate_secret(tx, call.realm_id(), &id, &secret, revocation, &call.caller).into_result()?;
+        let client =
+            client::rotate_secret(tx, call.realm_id(), &id, &secret, revocation, &call.caller).into_result()?;
         Ok(ClientView::from_client(&call.realm.row, &id, &client)?.with_secret(&secret))
     });
     done.await.map(|done| CreatedResponse(done.value))

@@ -7,7 +7,7 @@ use woad_identity::client;
 use woad_identity::step::TransactionStep;
 
 use super::load_client;
-use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
 
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let patch = Operation::patch;

@@ -8,11 +8,11 @@ use woad_http::IamError;
 use woad_identity::GroupId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::group::{self, CreateGroupError, GroupPatch, MAX_FULL_NAME, NewGroup};
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 
 use super::load_group;
-use crate::fields::{NAME_PATTERN, parse_group_id as named_group, is_valid_name};
-use crate::operation::{IamCall, CreatedResponse, MemberCall, Operation, OperationTable};
+use crate::fields::{NAME_PATTERN, is_valid_name, parse_group_id as named_group};
+use crate::operation::{CreatedResponse, IamCall, MemberCall, Operation, OperationTable};
 
 /// Maximum length of a description in characters: the size of INDIGO IAM's database column.
 const MAX_DESCRIPTION_CHARS: usize = 512;
@@ -81,9 +81,14 @@ fn validate_description(description: Option<String>) -> Result<String, IamError>
     Ok(description)
 }
 
-fn load_view<R: Read>(access: ReadAccess<'_, R>, call: &MemberCall, id: GroupId) -> Result<GroupView, HandlerError<IamError>> {
+fn load_view<R: Read>(
+    access: ReadAccess<'_, R>,
+    call: &MemberCall,
+    id: GroupId,
+) -> Result<GroupView, HandlerError<IamError>> {
     let group = access.group(id)?.ok_or_else(|| crate::fields::group_not_found(call.path_param(0)))?;
-    let parent = group.row.parent().map(|id| Ok::<_, HandlerError<IamError>>((id, access.full_name(id)?))).transpose()?;
+    let parent =
+        group.row.parent().map(|id| Ok::<_, HandlerError<IamError>>((id, access.full_name(id)?))).transpose()?;
     Ok(GroupView {
         name: access.full_name(id)?.unwrap_or_default(),
         id: id.to_string(),
@@ -107,7 +112,8 @@ async fn create(call: IamCall<CreateGroupRequest>) -> Result<CreatedResponse<Gro
             return Err(invalid_group(message).into());
         }
         let parent_id = parent.as_deref().map(|text| GroupId::parse(text).ok());
-        let parent = parent_id.map(|parent_id| parent_id.ok_or_else(|| invalid_group("parent group not found"))).transpose()?;
+        let parent =
+            parent_id.map(|parent_id| parent_id.ok_or_else(|| invalid_group("parent group not found"))).transpose()?;
         if let Some(parent) = parent
             && access.group(parent)?.is_none()
         {
@@ -127,7 +133,9 @@ async fn create(call: IamCall<CreateGroupRequest>) -> Result<CreatedResponse<Gro
     });
     let revision = done.await?.revision;
     // The caller who created the group may read it.
-    call.read_at(revision, |view| load_view(call.authorize_read(view, Permission::ReadGroup(id))?, &call, id)).await.map(CreatedResponse)
+    call.read_at(revision, |view| load_view(call.authorize_read(view, Permission::ReadGroup(id))?, &call, id))
+        .await
+        .map(CreatedResponse)
 }
 
 async fn update_description(call: IamCall<UpdateGroupRequest>) -> Result<Json<GroupView>, IamError> {
@@ -143,5 +151,7 @@ async fn update_description(call: IamCall<UpdateGroupRequest>) -> Result<Json<Gr
         Ok(id)
     });
     let done = done.await?;
-    call.read_at(done.revision, |view| load_view(call.authorize_read(view, permission)?, &call, done.value)).await.map(Json)
+    call.read_at(done.revision, |view| load_view(call.authorize_read(view, permission)?, &call, done.value))
+        .await
+        .map(Json)
 }

@@ -4,7 +4,7 @@ use axum::Json;
 use raft_store_core::View;
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::listing::{SearchResults, RealmLists};
+use woad_identity::listing::{RealmLists, SearchResults};
 use woad_identity::step::HandlerError;
 use woad_identity::{GroupId, UserId};
 
@@ -22,7 +22,10 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let page = &["filter", "count", "startIndex"];
     all.with(&find("/iam/group/find/byname", "Find a group by full name", &["name"]), find_by_name)
         .with(&find("/iam/group/find/bylabel", "Find groups by label", label), find_by_label)
-        .with(&find("/iam/group/find/unsubscribed/{account}", "Find the groups that a user is not in", page), find_unsubscribed)
+        .with(
+            &find("/iam/group/find/unsubscribed/{account}", "Find the groups that a user is not in", page),
+            find_unsubscribed,
+        )
 }
 
 async fn find_by_name(call: IamCall) -> GroupListResult {

@@ -10,7 +10,7 @@ use woad_identity::step::TransactionStep;
 use super::load_group;
 use crate::fields::{LabelView, SetLabelRequest, parse_group_id as named_group};
 use crate::objects::LabelObject;
-use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
 
 const PATH: &str = "/iam/group/{id}/labels";
 

@@ -5,7 +5,7 @@ use woad_http::IamError;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
 
-use crate::objects::{UserObject, ObjectRenderer};
+use crate::objects::{ObjectRenderer, UserObject};
 use crate::operation::{IamCall, Operation, OperationTable, load_each};
 
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {

@@ -25,6 +25,11 @@ pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
 }
 
 /// Loads a group, if the caller has this permission.
-fn load_group(call: &MemberCall, read: &impl Read, permission: Permission, id: GroupId) -> Result<StoredRecord<Groups>, HandlerError<IamError>> {
+fn load_group(
+    call: &MemberCall,
+    read: &impl Read,
+    permission: Permission,
+    id: GroupId,
+) -> Result<StoredRecord<Groups>, HandlerError<IamError>> {
     Ok(call.authorize_read(read, permission)?.group(id)?.ok_or_else(|| group_not_found(&id.to_string()))?)
 }

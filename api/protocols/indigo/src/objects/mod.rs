@@ -1,22 +1,22 @@
 //! Users and groups in INDIGO IAM's representation: in full at `/scim`, and as summaries in searches under `/iam`.
 
 mod group;
+mod reference;
 mod timestamp;
 mod user;
-mod reference;
 
 #[cfg(test)]
 mod tests;
 
 pub(crate) use group::GroupObject;
+pub(crate) use reference::{AttributeObject, LabelObject, ResourceReference, to_authorities};
 pub(crate) use timestamp::{TimestampInput, format_timestamp};
 pub(crate) use user::{UserObject, is_placeholder_email};
-pub(crate) use reference::{AttributeObject, LabelObject, ResourceReference, to_authorities};
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::access::ReadAccess;
 use woad_identity::discovery::endpoint_url;
-use woad_identity::realm::{ScimInclude, Realm};
+use woad_identity::realm::{Realm, ScimInclude};
 
 /// The schema of INDIGO IAM's user extension.
 const USER_EXTENSION_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
@@ -55,7 +55,10 @@ impl<'a, R: Read> ObjectRenderer<'a, R> {
     ///
     /// # Errors
     /// When storage fails.
-    pub(crate) fn find_group_reference(&self, id: woad_identity::GroupId) -> Result<Option<ResourceReference>, AbortError> {
+    pub(crate) fn find_group_reference(
+        &self,
+        id: woad_identity::GroupId,
+    ) -> Result<Option<ResourceReference>, AbortError> {
         Ok(self.access.full_name(id)?.map(|name| self.group_reference(&id.to_string(), name)))
     }
 }

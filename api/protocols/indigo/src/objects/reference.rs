@@ -27,7 +27,12 @@ pub(crate) struct ResourceMeta {
 
 impl ResourceMeta {
     pub(super) fn new(resource_type: &'static str, location: String, created_ms: u64, modified_ms: u64) -> Self {
-        Self { created: format_timestamp(created_ms), last_modified: format_timestamp(modified_ms), location, resource_type }
+        Self {
+            created: format_timestamp(created_ms),
+            last_modified: format_timestamp(modified_ms),
+            location,
+            resource_type,
+        }
     }
 }
 
@@ -86,7 +91,8 @@ pub(crate) fn to_authorities(roles: &[EffectiveRole]) -> Vec<String> {
     let has = |role: Role| roles.iter().any(|granted| granted.role == role);
     let is_reader = has(Role::Reader) || has(Role::Auditor);
     let realm_authorities = [(has(Role::Administrator), "ROLE_ADMIN"), (is_reader, "ROLE_READER"), (true, "ROLE_USER")];
-    let realm_authorities = realm_authorities.into_iter().filter(|(granted, _)| *granted).map(|(_, name)| name.to_owned());
+    let realm_authorities =
+        realm_authorities.into_iter().filter(|(granted, _)| *granted).map(|(_, name)| name.to_owned());
     let managed: BTreeSet<GroupId> = roles.iter().filter_map(|granted| granted.role.group()).collect();
     realm_authorities.chain(managed.into_iter().map(|group| format!("ROLE_GM:{group}"))).collect()
 }

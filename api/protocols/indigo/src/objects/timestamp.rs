@@ -36,8 +36,8 @@ impl TimestampInput {
         // VOMS Admin and humans write a space where the standard has a T.
         let normalized = text.replacen(' ', "T", 1);
         let day = || Some(PrimitiveDateTime::new(Date::parse(&normalized, &Iso8601::PARSING).ok()?, Time::MIDNIGHT));
-        let zoned =
-            OffsetDateTime::parse(&normalized, &Rfc3339).or_else(|_| OffsetDateTime::parse(&normalized, &Iso8601::PARSING));
+        let zoned = OffsetDateTime::parse(&normalized, &Rfc3339)
+            .or_else(|_| OffsetDateTime::parse(&normalized, &Iso8601::PARSING));
         let at = zoned.ok().or_else(|| {
             let local = PrimitiveDateTime::parse(&normalized, &Iso8601::PARSING).ok().or_else(day)?;
             Some(local.assume_utc())

@@ -5,11 +5,11 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::UserId;
 use woad_identity::aup;
-use woad_identity::user::{PostalAddress, Certificate, LinkedIdentity, SshKey, UserStatus, User, Users};
+use woad_identity::user::{Certificate, LinkedIdentity, PostalAddress, SshKey, User, UserStatus, Users};
 
-use super::timestamp::format_timestamp;
 use super::reference::{AttributeObject, LabelObject, ResourceMeta, ResourceReference, to_authorities};
-use super::{USER_EXTENSION_SCHEMA, ObjectRenderer};
+use super::timestamp::format_timestamp;
+use super::{ObjectRenderer, USER_EXTENSION_SCHEMA};
 
 const CORE_SCHEMA: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
 /// A domain to which email is never delivered (RFC 2606).
@@ -316,8 +316,17 @@ impl<R: Read> ObjectRenderer<'_, R> {
             labels: row.labels.iter().filter(|label| self.include.includes_label(label)).map(Into::into).collect(),
             certificates: row.certificates.iter().map(render_certificate).collect(),
             authorities: if self.include.authorities { self.list_authorities(user)? } else { Vec::new() },
-            attributes: row.attributes.iter().filter(|entry| self.include.includes_attribute(entry)).map(Into::into).collect(),
-            managed_groups: if self.include.managed_groups { self.list_managed_groups(user.key.1)? } else { Vec::new() },
+            attributes: row
+                .attributes
+                .iter()
+                .filter(|entry| self.include.includes_attribute(entry))
+                .map(Into::into)
+                .collect(),
+            managed_groups: if self.include.managed_groups {
+                self.list_managed_groups(user.key.1)?
+            } else {
+                Vec::new()
+            },
         };
         let summary = self.render_user_summary(user)?;
         Ok(UserObject {
@@ -339,7 +348,8 @@ impl<R: Read> ObjectRenderer<'_, R> {
     pub(crate) fn render_user_summary(&self, user: &StoredRecord<Users>) -> Result<UserObject, AbortError> {
         let (row, id) = (&user.row, user.key.1.to_string());
         let name = row.name.clone().unwrap_or_default();
-        let email = row.primary_email().map_or_else(|| format!("{id}{PLACEHOLDER_EMAIL_SUFFIX}"), |email| email.value.clone());
+        let email =
+            row.primary_email().map_or_else(|| format!("{id}{PLACEHOLDER_EMAIL_SUFFIX}"), |email| email.value.clone());
         let groups = self.access.user_groups(user.key.1)?;
         let location = format!("{}/Users/{id}", self.base_url);
         Ok(UserObject {
@@ -362,7 +372,10 @@ impl<R: Read> ObjectRenderer<'_, R> {
                 .map(|entry| PhotoObject { value: entry.value.clone(), kind: "photo" })
                 .into_iter()
                 .collect(),
-            groups: groups.into_iter().map(|entry| self.group_reference(&entry.id.to_string(), entry.full_name)).collect(),
+            groups: groups
+                .into_iter()
+                .map(|entry| self.group_reference(&entry.id.to_string(), entry.full_name))
+                .collect(),
             indigo: None,
         })
     }
@@ -373,7 +386,8 @@ impl<R: Read> ObjectRenderer<'_, R> {
     /// When storage fails.
     pub(crate) fn render_user_identity(&self, user: &StoredRecord<Users>) -> Result<UserObject, AbortError> {
         let summary = self.render_user_summary(user)?;
-        let placeholder = EmailObject { kind: "work", value: format!("{}{PLACEHOLDER_EMAIL_SUFFIX}", summary.id), primary: true };
+        let placeholder =
+            EmailObject { kind: "work", value: format!("{}{PLACEHOLDER_EMAIL_SUFFIX}", summary.id), primary: true };
         Ok(UserObject { emails: [placeholder], photos: Vec::new(), groups: Vec::new(), ..summary })
     }
 

@@ -5,7 +5,10 @@ use std::net::IpAddr;
 use std::ops::Deref;
 
 use bytes::Bytes;
-use raft_store_core::{AbortError, PermissionDenial, StoreResponse, Freshness, Read, StoreRequest, Revision, StoreError, StoredRecord, Table, Tx, View};
+use raft_store_core::{
+    AbortError, Freshness, PermissionDenial, Read, Revision, StoreError, StoreRequest, StoreResponse, StoredRecord,
+    Table, Tx, View,
+};
 use serde::de::DeserializeOwned;
 use woad_http::bearer::token_from_header;
 use woad_http::form::parse_pairs;
@@ -13,8 +16,8 @@ use woad_http::host::{self, RealmLookupError};
 use woad_http::limits::MAX_JSON_BYTES;
 use woad_http::media_type::MediaType;
 use woad_http::{
-    TokenLocation, BearerCall, BearerError, IamError, IncomingRequest, Rejection, RequestContext, RouteRequirement, RequirementKind, Services,
-    ErrorFormat, UnavailableError, json, multipart, find_session_caller, table_scan,
+    BearerCall, BearerError, ErrorFormat, IamError, IncomingRequest, Rejection, RequestContext, RequirementKind,
+    RouteRequirement, Services, TokenLocation, UnavailableError, find_session_caller, json, multipart, scan_table,
 };
 use woad_identity::access::{self, AccountPart, Permission, ReadAccess};
 use woad_identity::listing::RealmLists;
@@ -63,7 +66,11 @@ impl RouteRequirement<Services> for OptionalMemberCall {
 }
 
 impl MemberCall {
-    async fn authenticate(services: &Services, incoming: IncomingRequest, allow_anonymous: bool) -> Result<Self, Rejection> {
+    async fn authenticate(
+        services: &Services,
+        incoming: IncomingRequest,
+        allow_anonymous: bool,
+    ) -> Result<Self, Rejection> {
         let reject = |error: IamError| Rejection::from(error.respond(ErrorFormat::Iam));
         let presented = token_from_header(&incoming.parts.headers).map_err(|error| reject(error.into()))?;
         let (mut incoming, realm, caller, scopes) = if presented.is_some() {
@@ -79,7 +86,8 @@ impl MemberCall {
             let caller = find_session_caller(services, &incoming.context, &incoming.parts, &realm).await;
             let caller = caller.map_err(|error| reject(error.into()))?;
             let context = &incoming.context;
-            let caller = caller.or_else(|| allow_anonymous.then(|| Caller::anonymous(context.client_ip(), context.id.as_ref())));
+            let caller =
+                caller.or_else(|| allow_anonymous.then(|| Caller::anonymous(context.client_ip(), context.id.as_ref())));
             (incoming, realm, caller.ok_or_else(|| reject(BearerError::Missing.into()))?, None)
         };
         let path_params = incoming.path_parameters().await.map_err(|why| reject(why.into()))?;
@@ -188,7 +196,11 @@ impl MemberCall {
     /// Converts a store error. A user with a browser session is not told which scope a token would need.
     fn map_store_error(&self, error: StoreError) -> IamError {
         match error {
-            StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked) if self.scopes.is_none() => IamError::Denied,
+            StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)
+                if self.scopes.is_none() =>
+            {
+                IamError::Denied
+            }
             error => error.into(),
         }
     }
@@ -197,7 +209,11 @@ impl MemberCall {
     ///
     /// # Errors
     /// When the caller lacks the permission.
-    pub(crate) fn authorize<'c>(&'c self, read: &impl Read, permission: Permission) -> Result<access::WriteAccess<'c>, AbortError> {
+    pub(crate) fn authorize<'c>(
+        &'c self,
+        read: &impl Read,
+        permission: Permission,
+    ) -> Result<access::WriteAccess<'c>, AbortError> {
         access::authorize(read, &self.realm.key, &self.caller, permission)
     }
 
@@ -205,7 +221,11 @@ impl MemberCall {
     ///
     /// # Errors
     /// When the caller lacks the permission.
-    pub(crate) fn authorize_read<'a, R: Read>(&'a self, read: &'a R, permission: Permission) -> Result<ReadAccess<'a, R>, AbortError> {
+    pub(crate) fn authorize_read<'a, R: Read>(
+        &'a self,
+        read: &'a R,
+        permission: Permission,
+    ) -> Result<ReadAccess<'a, R>, AbortError> {
         access::authorize_read(read, &self.realm.key, &self.caller, permission)
     }
 
@@ -266,8 +286,9 @@ impl MemberCall {
     ) -> Result<T, IamError> {
         let (request, services) = (self.store_request(), &self.services);
         let subject = (&self.realm.key, &self.caller, permission);
-        let found =
-            services.listings.view_complete(&services.store, &request, subject, |access, lists| step::split_abort(read_fn(access, lists)));
+        let found = services.listings.view_complete(&services.store, &request, subject, |access, lists| {
+            step::split_abort(read_fn(access, lists))
+        });
         found.await.map_err(|error| self.map_store_error(error))?.ok_or(UnavailableError::STARTING)?
     }
 
@@ -280,14 +301,17 @@ impl MemberCall {
         &self,
         permission: Permission,
         too_many: &str,
-        load_page: impl Fn(ReadAccess<'_, View<'_>>, Option<&T::Key>) -> Result<Vec<StoredRecord<T>>, AbortError> + Send + Sync,
+        load_page: impl Fn(ReadAccess<'_, View<'_>>, Option<&T::Key>) -> Result<Vec<StoredRecord<T>>, AbortError>
+        + Send
+        + Sync,
         map_record: impl Fn(ReadAccess<'_, View<'_>>, StoredRecord<T>) -> Result<Option<K>, AbortError> + Send + Sync,
     ) -> Result<Vec<K>, IamError>
     where
         T::Key: Send + Sync,
     {
         let (request, subject) = (self.store_request(), (&self.realm.key, &self.caller, permission));
-        let results = scan_table(&self.services.store, &request, subject, MAX_SCANNED_RECORDS, load_page, map_record).await;
+        let results =
+            scan_table(&self.services.store, &request, subject, MAX_SCANNED_RECORDS, load_page, map_record).await;
         let too_many = || IamError::bad_request(format!("There are more than {MAX_SCANNED_RECORDS} {too_many}"));
         results.map_err(|error| self.map_store_error(error))?.ok_or_else(too_many)
     }

@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::listing::{SearchResults, ResourceId, RealmLists};
+use woad_identity::listing::{RealmLists, ResourceId, SearchResults};
 use woad_identity::step::HandlerError;
 
 use super::MemberCall;
@@ -42,9 +42,11 @@ impl PageRange {
     /// # Errors
     /// When a parameter is not a number, or is too small.
     pub(crate) fn parse_strict(call: &MemberCall, prefix: &str) -> Result<Self, IamError> {
-        let (start, count) = (call.integer_param("startIndex")?.unwrap_or(1), call.integer_param("count")?.unwrap_or(DEFAULT_PAGE_SIZE));
+        let (start, count) =
+            (call.integer_param("startIndex")?.unwrap_or(1), call.integer_param("count")?.unwrap_or(DEFAULT_PAGE_SIZE));
         let messages = [(count < 0, "must be >=0"), (start < 1, "must be >=1")];
-        let messages: Vec<&str> = messages.into_iter().filter(|(is_invalid, _)| *is_invalid).map(|(_, message)| message).collect();
+        let messages: Vec<&str> =
+            messages.into_iter().filter(|(is_invalid, _)| *is_invalid).map(|(_, message)| message).collect();
         if messages.is_empty() {
             Ok(Self::from_start_index(start, count.min(MAX_PAGE_SIZE)))
         } else {
@@ -165,7 +167,10 @@ impl<T> ListResponse<T> {
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn load_each<I, T>(ids: Vec<I>, load: impl Fn(I) -> Result<Option<T>, AbortError>) -> Result<Vec<T>, AbortError> {
+pub(crate) fn load_each<I, T>(
+    ids: Vec<I>,
+    load: impl Fn(I) -> Result<Option<T>, AbortError>,
+) -> Result<Vec<T>, AbortError> {
     ids.into_iter().filter_map(|id| load(id).transpose()).collect()
 }
 
@@ -179,7 +184,13 @@ impl MemberCall {
         permission: Permission,
         page: PageRange,
         mut find: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<SearchResults, HandlerError<IamError>> + Send,
-        render: impl Fn(ReadAccess<'_, View<'_>>, &ObjectRenderer<'_, View<'_>>, ResourceId) -> Result<Option<T>, AbortError> + Send + Sync,
+        render: impl Fn(
+            ReadAccess<'_, View<'_>>,
+            &ObjectRenderer<'_, View<'_>>,
+            ResourceId,
+        ) -> Result<Option<T>, AbortError>
+        + Send
+        + Sync,
     ) -> Result<ListResponse<T>, IamError> {
         self.read_listings(permission, |access, lists| {
             let (found, renderer) = (find(access, lists)?, ObjectRenderer::new(access, &self.realm.row));

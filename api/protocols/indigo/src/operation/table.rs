@@ -8,8 +8,8 @@ use axum::response::{IntoResponse, Response};
 use http::{Method, StatusCode};
 use schemars::JsonSchema;
 use serde_json::json;
-use woad_http::operation::{OperationResponse, OperationSpec, OpenApiDocument};
-use woad_http::{IamError, PublicCall, Route, Routes, Services, ErrorFormat};
+use woad_http::operation::{OpenApiDocument, OperationResponse, OperationSpec};
+use woad_http::{ErrorFormat, IamError, PublicCall, Route, Routes, Services};
 
 use super::call::OptionalMemberCall;
 use super::{IamCall, MemberCall};
@@ -64,7 +64,10 @@ pub(crate) struct OperationTable {
 
 impl Default for OperationTable {
     fn default() -> Self {
-        Self { routes: Routes::new(ErrorFormat::Iam).allow_trailing_slash().allow_double_slash(), document: OpenApiDocument::default() }
+        Self {
+            routes: Routes::new(ErrorFormat::Iam).allow_trailing_slash().allow_double_slash(),
+            document: OpenApiDocument::default(),
+        }
     }
 }
 

@@ -8,13 +8,13 @@ use woad_http::IamError;
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
 use woad_identity::exchange::policy::{
-    self, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule, ClientSelector,
+    self, ClientSelector, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule,
 };
 use woad_identity::policy::{MAX_DESCRIPTION, MatchingPolicy, PolicyRule};
 use woad_identity::scope::Scope;
 
 use crate::objects::format_timestamp;
-use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
 
 const PATH: &str = "/iam/api/exchange/policies";
 const INVALID_POLICY: &str = "Invalid token exchange policy";
@@ -136,9 +136,9 @@ impl ClientMatcher {
         match (self.kind.as_deref(), match_param) {
             (None, _) => Err(IamError::bad_request("must not be null")),
             (Some("ANY"), _) => Ok(ClientSelector::Any),
-            (Some("BY_ID"), Some(id)) => {
-                ClientId::parse(&id).map(ClientSelector::ById).map_err(|_| invalid_policy(&format!("no such client: {id}")))
-            }
+            (Some("BY_ID"), Some(id)) => ClientId::parse(&id)
+                .map(ClientSelector::ById)
+                .map_err(|_| invalid_policy(&format!("no such client: {id}"))),
             (Some("BY_SCOPE"), Some(scope)) => {
                 Scope::parse(&scope).map(ClientSelector::ByScope).map_err(|error| invalid_policy(&error.to_string()))
             }
@@ -151,7 +151,8 @@ impl ClientMatcher {
 impl ScopeMatcher {
     fn into_rule(self) -> Result<ScopeRule, IamError> {
         let kind = self.kind.ok_or_else(|| IamError::bad_request("must not be null"))?;
-        let matching = MatchingPolicy::from_name(&kind).ok_or_else(|| invalid_policy("type of a scope must be EQ, PATH or REGEXP"))?;
+        let matching = MatchingPolicy::from_name(&kind)
+            .ok_or_else(|| invalid_policy("type of a scope must be EQ, PATH or REGEXP"))?;
         Ok(ScopeRule { rule: parse_rule(self.rule.as_deref())?, matching, scope: self.match_param.unwrap_or_default() })
     }
 }
@@ -159,7 +160,8 @@ impl ScopeMatcher {
 impl CreateExchangePolicyRequest {
     fn into_fields(self) -> Result<ExchangePolicyFields, IamError> {
         let origin = self.origin_client.ok_or_else(|| invalid_policy("null origin client matching policy"))?;
-        let destination = self.destination_client.ok_or_else(|| invalid_policy("null destination client matching policy"))?;
+        let destination =
+            self.destination_client.ok_or_else(|| invalid_policy("null destination client matching policy"))?;
         let description = self.description.unwrap_or_default();
         if description.chars().count() > MAX_DESCRIPTION {
             return Err(invalid_policy("the description string must be at most 512 characters long"));

@@ -7,13 +7,14 @@ use serde::{Deserialize, Serialize};
 use woad_http::IamError;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::policy::{
-    self, CreatePolicyError, MatchingPolicy, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector, UpdatePolicyError,
+    self, CreatePolicyError, MatchingPolicy, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UpdatePolicyError,
+    UserSelector,
 };
 use woad_identity::step::HandlerError;
 use woad_identity::{DomainError, GroupId, UserId};
 
 use crate::objects::{ObjectRenderer, format_timestamp};
-use crate::operation::{IamCall, EmptyResponse, MemberCall, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
 
 const PATH: &str = "/iam/scope_policies";
 const ITEM_PATH: &str = "/iam/scope_policies/{id}";
@@ -22,7 +23,10 @@ const INVALID_POLICY: &str = "Invalid scope policy";
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get(PATH, "List scope policies"), list)
         .with(&Operation::post(PATH, "Create a scope policy"), create)
-        .with(&Operation::get("/iam/scope_policies/to_opa", "List scope policies in Open Policy Agent format"), export_for_opa)
+        .with(
+            &Operation::get("/iam/scope_policies/to_opa", "List scope policies in Open Policy Agent format"),
+            export_for_opa,
+        )
         .with(&Operation::get(ITEM_PATH, "Get a scope policy"), show)
         .with(&Operation::put(ITEM_PATH, "Replace a scope policy"), replace)
         .with(&Operation::delete(ITEM_PATH, "Delete a scope policy"), delete)
@@ -161,7 +165,8 @@ impl SaveScopePolicyRequest {
     fn into_fields(self) -> Result<PolicyFields, IamError> {
         let selector = parse_selector(&self)?;
         let rule = self.rule.filter(|rule| !rule.is_empty()).ok_or_else(|| invalid_policy("rule cannot be empty"))?;
-        let rule = PolicyRule::from_name(&rule).ok_or_else(|| invalid_policy("allowed values for 'rule' are: 'PERMIT', 'DENY'"))?;
+        let rule = PolicyRule::from_name(&rule)
+            .ok_or_else(|| invalid_policy("allowed values for 'rule' are: 'PERMIT', 'DENY'"))?;
         let matching = self.matching_policy.filter(|matching| !matching.is_empty());
         let matching = matching.ok_or_else(|| invalid_policy("matching policy cannot be empty or null"))?;
         let matching = MatchingPolicy::from_name(&matching)
@@ -202,7 +207,10 @@ fn parse_policy_id(call: &MemberCall) -> Result<PolicyId, IamError> {
 }
 
 async fn parse_fields(call: &IamCall<SaveScopePolicyRequest>) -> Result<PolicyFields, IamError> {
-    call.body(Permission::Administer).await.map_err(|error| super::map_parse_error(INVALID_POLICY, error))?.into_fields()
+    call.body(Permission::Administer)
+        .await
+        .map_err(|error| super::map_parse_error(INVALID_POLICY, error))?
+        .into_fields()
 }
 
 async fn load_policies(call: &MemberCall) -> Result<Vec<ScopePolicyView>, IamError> {

@@ -1,6 +1,6 @@
 use serde_json::{Value, json};
 
-use crate::testing::{CMS, MIRA, Fixture};
+use crate::testing::{CMS, Fixture, MIRA};
 
 #[tokio::test]
 async fn scope_policies_are_created_replaced_and_deleted() {

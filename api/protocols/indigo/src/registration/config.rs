@@ -4,7 +4,7 @@ use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::{IamError, PublicCall, Services};
-use woad_identity::realm::{RegistrationMode, FieldRequirement, ProfileField, Realm};
+use woad_identity::realm::{FieldRequirement, ProfileField, Realm, RegistrationMode};
 
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -55,10 +55,13 @@ impl From<FieldRequirement> for FieldConfig {
 impl RegistrationConfigView {
     fn from_realm(realm: &Realm) -> Self {
         let profile_fields = realm.profile_fields();
-        let affiliation = profile_fields.iter().find(|(field, _)| **field == ProfileField::Affiliation).map(|(_, need)| need);
+        let affiliation =
+            profile_fields.iter().find(|(field, _)| **field == ProfileField::Affiliation).map(|(_, need)| need);
         let mandatory = || FieldRequirement::Mandatory.into();
         Self {
-            show_registration_button_in_login_page: realm.registration().is_ok_and(|admission| admission != RegistrationMode::Off),
+            show_registration_button_in_login_page: realm
+                .registration()
+                .is_ok_and(|admission| admission != RegistrationMode::Off),
             require_external_authentication: false,
             add_nickname_as_attribute: false,
             fields: RegistrationFields {

@@ -28,7 +28,8 @@ pub(super) async fn confirm_registration(call: IamCall) -> Result<RedirectRespon
     let random = call.services.random()?;
     if let Some(hash) = TokenHash::from_presented(token) {
         // The outcome is ignored, because the page reports whether the registration exists.
-        call.transact(|tx| Ok(prove(tx, &call.load_realm(tx)?, &hash, random, &call.caller)?.into_inner().is_ok())).await?;
+        call.transact(|tx| Ok(prove(tx, &call.load_realm(tx)?, &hash, random, &call.caller)?.into_inner().is_ok()))
+            .await?;
     }
     Ok(redirect_for_token(token))
 }

@@ -6,7 +6,7 @@ use axum::Json;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_enrolment::email::LinkRandomness;
-use woad_enrolment::registration::{SubmitRegistrationError, NewRegistration, submit};
+use woad_enrolment::registration::{NewRegistration, SubmitRegistrationError, submit};
 use woad_http::IamError;
 use woad_identity::{DomainError, RequestId, UserId};
 
@@ -49,7 +49,12 @@ impl CreateRegistrationRequest {
             email: self.email.unwrap_or_default(),
             notes: self.notes.unwrap_or_default(),
             values: values.collect::<BTreeMap<_, _>>(),
-            labels: self.labels.unwrap_or_default().into_iter().map(SetLabelRequest::validate).collect::<Result<_, _>>()?,
+            labels: self
+                .labels
+                .unwrap_or_default()
+                .into_iter()
+                .map(SetLabelRequest::validate)
+                .collect::<Result<_, _>>()?,
             ..NewRegistration::default()
         })
     }

@@ -33,14 +33,19 @@ pub(super) async fn reject(call: IamCall<RejectRegistrationRequest>) -> Result<J
     apply_decision(&call, &RegistrationDecision::Reject { reason, notify: !silent }).await
 }
 
-async fn apply_decision(call: &MemberCall, decision: &RegistrationDecision) -> Result<Json<RegistrationView>, IamError> {
+async fn apply_decision(
+    call: &MemberCall,
+    decision: &RegistrationDecision,
+) -> Result<Json<RegistrationView>, IamError> {
     // A malformed ID becomes one that cannot exist.
     let id = RequestId::parse(call.path_param(0)).unwrap_or(RequestId([0; 16]));
     let fresh = LinkRandomness::new(call.services.random()?, call.services.random()?);
     let done = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         let decided = decide(tx, &realm, id, decision, &fresh, &call.caller)?.into_inner();
-        Ok(RegistrationView::from_stored(decided.map_err(|error| HandlerError::Response(map_decide_error(call, error)))?)?)
+        Ok(RegistrationView::from_stored(
+            decided.map_err(|error| HandlerError::Response(map_decide_error(call, error)))?,
+        )?)
     });
     Ok(Json(done.await?.value))
 }
@@ -50,9 +55,11 @@ fn map_decide_error(call: &MemberCall, error: DecideRegistrationError) -> IamErr
         DecideRegistrationError::NotFound(_) => {
             IamError::not_found(format!("No request mapped to uuid [{}]", call.path_param(0)))
         }
-        DecideRegistrationError::AlreadyDecided { from, to } => {
-            IamError::bad_request(format!("Bad status transition from [{}] to [{}]", status_name(from), status_name(to)))
-        }
+        DecideRegistrationError::AlreadyDecided { from, to } => IamError::bad_request(format!(
+            "Bad status transition from [{}] to [{}]",
+            status_name(from),
+            status_name(to)
+        )),
         error => DomainError::from(error).into(),
     }
 }

@@ -8,7 +8,10 @@ use woad_identity::registration::RequestStatus;
 use super::view::{RegistrationView, status_name};
 use crate::operation::{IamCall, MemberCall};
 
-async fn list_by_status(call: &MemberCall, requested: &[RequestStatus]) -> Result<Json<Vec<RegistrationView>>, IamError> {
+async fn list_by_status(
+    call: &MemberCall,
+    requested: &[RequestStatus],
+) -> Result<Json<Vec<RegistrationView>>, IamError> {
     call.read(|view| {
         let found = registration::list(view, &call.load_realm(view)?, requested, &call.caller)?;
         Ok(Json(found.into_iter().map(RegistrationView::from_stored).collect::<Result<_, _>>()?))
@@ -18,7 +21,8 @@ async fn list_by_status(call: &MemberCall, requested: &[RequestStatus]) -> Resul
 
 pub(super) async fn list_all(call: IamCall) -> Result<Json<Vec<RegistrationView>>, IamError> {
     let requested = call.param("status").map(str::trim).unwrap_or_default();
-    let parsed = RequestStatus::ALL.into_iter().find(|candidate| status_name(*candidate).eq_ignore_ascii_case(requested));
+    let parsed =
+        RequestStatus::ALL.into_iter().find(|candidate| status_name(*candidate).eq_ignore_ascii_case(requested));
     match parsed {
         Some(candidate) => list_by_status(&call, &[candidate]).await,
         None if requested.is_empty() => list_by_status(&call, &RequestStatus::ALL).await,

@@ -3,10 +3,10 @@
 //! These endpoints do not reveal to anonymous callers who has an account. That information is sent only to the email
 //! address.
 
-mod create;
 mod available;
 mod config;
 mod confirm;
+mod create;
 mod decide;
 mod list;
 mod view;
@@ -25,10 +25,25 @@ pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
         .with(&approve, decide::approve)
         .with(&reject.query(&["motivation", "doNotSendEmail"]), decide::reject)
         .with_optional_auth(&post("/registration/create", "Submit a registration request"), create::handle)
-        .with_optional_auth(&get("/registration/verify/{token}", "Redirect to the page of a confirmation link"), confirm::show_link_page)
-        .with_optional_auth(&post("/registration/verify", "Confirm a registration request").query(&["token"]), confirm::confirm_registration)
-        .with_optional_auth(&get("/registration/submitted", "Redirect to the page shown after registration"), confirm::show_submitted_page)
-        .with_optional_auth(&get("/registration/username-available/{name}", "Check whether a user name is available"), available::check_user_name)
-        .with_optional_auth(&get("/registration/email-available/{email}", "Check whether an email address is available"), available::check_email)
+        .with_optional_auth(
+            &get("/registration/verify/{token}", "Redirect to the page of a confirmation link"),
+            confirm::show_link_page,
+        )
+        .with_optional_auth(
+            &post("/registration/verify", "Confirm a registration request").query(&["token"]),
+            confirm::confirm_registration,
+        )
+        .with_optional_auth(
+            &get("/registration/submitted", "Redirect to the page shown after registration"),
+            confirm::show_submitted_page,
+        )
+        .with_optional_auth(
+            &get("/registration/username-available/{name}", "Check whether a user name is available"),
+            available::check_user_name,
+        )
+        .with_optional_auth(
+            &get("/registration/email-available/{email}", "Check whether an email address is available"),
+            available::check_email,
+        )
         .with_public(&get("/registration/config", "Get the configuration of the registration form"), config::show)
 }

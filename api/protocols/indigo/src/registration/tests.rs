@@ -6,7 +6,7 @@ use woad_identity::outbox::{self, MessageContent, MessageKind, MessageState};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_test_realm::{FORM_CONTENT_TYPE, vo};
 
-use crate::testing::{TestCaller, MANAGER, USER, READER, Fixture};
+use crate::testing::{Fixture, MANAGER, READER, TestCaller, USER};
 
 const APPROVER_SCOPES: &str = "registration:read registration:write";
 
@@ -157,7 +157,10 @@ async fn registration_does_not_reveal_existing_accounts() {
         let path = format!("/registration/{path}");
         assert_eq!(send_json(&fixture, TestCaller::Anonymous, &path, &Value::Null).await, (200, json!(true)));
         let truth = json!(path.ends_with("nobody"));
-        assert_eq!(send_json(&fixture, TestCaller::ClientToken("iam:admin.read"), &path, &Value::Null).await, (200, truth));
+        assert_eq!(
+            send_json(&fixture, TestCaller::ClientToken("iam:admin.read"), &path, &Value::Null).await,
+            (200, truth)
+        );
     }
 }
 
@@ -165,13 +168,16 @@ async fn registration_does_not_reveal_existing_accounts() {
 async fn invalid_registration_is_rejected_with_a_reason() {
     let fixture = new_fixture();
     for (field, value, error) in [
-        ("email", json!("lena"), "Invalid registration request: invalid emails.value: is not an e-mail address"),
+        ("email", json!("lena"), "Invalid registration request: invalid emails.value: is not an email address"),
         ("notes", json!(" "), "Invalid registration request: invalid notes: is required"),
         ("familyname", Value::Null, "Invalid registration request: invalid name.familyName: is required"),
     ] {
         let mut new = lena_request();
         new[field] = value;
-        assert_eq!(send_json(&fixture, TestCaller::Anonymous, "/registration/create", &new).await, (400, json!({ "error": error })));
+        assert_eq!(
+            send_json(&fixture, TestCaller::Anonymous, "/registration/create", &new).await,
+            (400, json!({ "error": error }))
+        );
     }
     let config = send_json(&fixture, TestCaller::Anonymous, "/registration/config", &Value::Null).await.1;
     assert_eq!(config["showRegistrationButtonInLoginPage"], json!(true));

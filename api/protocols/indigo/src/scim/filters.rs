@@ -43,7 +43,9 @@ pub(super) fn parse(text: &str) -> Result<FilterExpr, IamError> {
     let value = if is_active {
         let value = value.to_ascii_lowercase();
         if value != "true" && value != "false" {
-            return Err(IamError::bad_request(format!("the value \"{value}\" does not fulfill the filtering convention")));
+            return Err(IamError::bad_request(format!(
+                "the value \"{value}\" does not fulfill the filtering convention"
+            )));
         }
         value
     } else {

@@ -16,7 +16,12 @@ impl AttributeProjection {
             // An extension's name may itself contain dots.
             let full_names = text.split(',').map(str::trim);
             let parts = text.split(['.', ',']).map(str::trim);
-            full_names.chain(parts).chain(["id", "schemas"]).filter(|name| !name.is_empty()).map(str::to_owned).collect()
+            full_names
+                .chain(parts)
+                .chain(["id", "schemas"])
+                .filter(|name| !name.is_empty())
+                .map(str::to_owned)
+                .collect()
         }))
     }
 

@@ -3,11 +3,11 @@
 use axum::Router;
 use prometheus::Registry;
 use serde_json::{Value, json};
-use woad_http::{Metrics, Services, ErrorFormat, middleware};
-use woad_identity::role::{self, RoleHolder, Role};
+use woad_http::{ErrorFormat, Metrics, Services, middleware};
+use woad_identity::role::{self, Role, RoleHolder};
 use woad_identity::user::{self, Authority, NewUser, Provenance, UserPatch};
 use woad_identity::{Caller, UserId, realm};
-use woad_test_realm::{TestResponse, TestRealm, call, cheap_password_hash, vo};
+use woad_test_realm::{TestRealm, TestResponse, call, cheap_password_hash, vo};
 
 const USER_SCHEMA: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
 const INDIGO_USER: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
@@ -377,7 +377,9 @@ async fn bulk_request_creates_several_users() {
 async fn users_change_only_their_own_editable_fields() {
     let fixture = Fixture::new();
     fixture.realm.insert_user(ANNA, "anna", "", Some(&cheap_password_hash()));
-    fixture.realm.run_operation(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &Caller::system()));
+    fixture
+        .realm
+        .run_operation(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &Caller::system()));
     let cookie = format!("__Host-woad={}", fixture.realm.sign_in_user("anna").reveal());
     let me = async |body: Value| {
         let method = if body.is_null() { "GET" } else { "PATCH" };

@@ -7,15 +7,18 @@ use woad_identity::access::Permission;
 use woad_identity::token;
 
 use super::token_not_found;
-use crate::operation::{IamCall, ListResponse, Operation, OperationTable, PageRange, DEFAULT_PAGE_SIZE};
+use crate::operation::{DEFAULT_PAGE_SIZE, IamCall, ListResponse, Operation, OperationTable, PageRange};
 
 const PATH: &str = "/iam/api/access-tokens";
 
 pub(super) fn operations(all: OperationTable) -> OperationTable {
     let list_query = &["count", "startIndex", "userId", "clientId"];
     let revoke = Operation::delete("/iam/api/access-tokens/{id}", "Revokes an access token by its `jti`");
-    all.with(&Operation::get(PATH, "Returns an empty list, because access tokens are not stored").query(list_query), list)
-        .with(&revoke, revoke_one)
+    all.with(
+        &Operation::get(PATH, "Returns an empty list, because access tokens are not stored").query(list_query),
+        list,
+    )
+    .with(&revoke, revoke_one)
 }
 
 async fn list(call: IamCall) -> Result<Json<ListResponse<String>>, IamError> {

@@ -15,10 +15,13 @@ const ITEM_PATH: &str = "/api/tokens/refresh/{id}";
 
 pub(super) fn operations(all: OperationTable) -> OperationTable {
     let refresh = "Lists the refresh tokens that clients hold for the current user, without their values";
-    all.with(&Operation::get("/api/tokens/access", "Returns an empty list, because access tokens are not stored"), list_access_tokens)
-        .with(&Operation::get("/api/tokens/refresh", refresh), list_refresh_tokens)
-        .with(&Operation::get(ITEM_PATH, "Returns a refresh token of the current user, without its value"), show)
-        .with(&Operation::delete(ITEM_PATH, "Revokes a refresh token of the current user"), revoke)
+    all.with(
+        &Operation::get("/api/tokens/access", "Returns an empty list, because access tokens are not stored"),
+        list_access_tokens,
+    )
+    .with(&Operation::get("/api/tokens/refresh", refresh), list_refresh_tokens)
+    .with(&Operation::get(ITEM_PATH, "Returns a refresh token of the current user, without its value"), show)
+    .with(&Operation::delete(ITEM_PATH, "Revokes a refresh token of the current user"), revoke)
 }
 
 async fn list_access_tokens(call: IamCall) -> Result<Json<Vec<String>>, IamError> {
@@ -53,8 +56,13 @@ async fn revoke(call: IamCall) -> Result<(), IamError> {
         let reader = call.authorize_read(tx, Permission::ManageSessions(user_id))?;
         let id = GrantId::parse(text).map_err(|_| token_not_found(text))?;
         // This endpoint revokes only the caller's own tokens, even for administrators.
-        reader.refresh_token(id)?.filter(|token| belongs_to(&token.subject, user_id)).ok_or_else(|| token_not_found(text))?;
-        Ok(refresh::revoke_by_id(tx, call.realm_id(), id, &call.caller)?.into_inner().map_err(|_| token_not_found(text))?)
+        reader
+            .refresh_token(id)?
+            .filter(|token| belongs_to(&token.subject, user_id))
+            .ok_or_else(|| token_not_found(text))?;
+        Ok(refresh::revoke_by_id(tx, call.realm_id(), id, &call.caller)?
+            .into_inner()
+            .map_err(|_| token_not_found(text))?)
     });
     result.await.map(drop)
 }

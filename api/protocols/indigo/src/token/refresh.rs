@@ -74,7 +74,10 @@ async fn show(call: IamCall) -> Result<Json<RefreshTokenView>, IamError> {
     let token = call.read(|view| {
         let reader = call.authorize_read(view, Permission::ReadRealm)?;
         let id = GrantId::parse(text).map_err(|_| token_not_found(text))?;
-        Ok(RefreshTokenView::from_token(&call.realm.row, &reader.refresh_token(id)?.ok_or_else(|| token_not_found(text))?)?)
+        Ok(RefreshTokenView::from_token(
+            &call.realm.row,
+            &reader.refresh_token(id)?.ok_or_else(|| token_not_found(text))?,
+        )?)
     });
     token.await.map(Json)
 }
@@ -84,7 +87,9 @@ async fn revoke(call: IamCall) -> Result<(), IamError> {
     let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = GrantId::parse(text).map_err(|_| token_not_found(text))?;
-        Ok(refresh::revoke_by_id(tx, call.realm_id(), id, &call.caller)?.into_inner().map_err(|_| token_not_found(text))?)
+        Ok(refresh::revoke_by_id(tx, call.realm_id(), id, &call.caller)?
+            .into_inner()
+            .map_err(|_| token_not_found(text))?)
     });
     result.await.map(drop)
 }

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use woad_identity::token::Jti;
 
-use crate::testing::{ADMIN, TestCaller, MIRA, USER, Fixture};
+use crate::testing::{ADMIN, Fixture, MIRA, TestCaller, USER};
 
 const LIST_PATH: &str = "/iam/api/refresh-tokens";
 
@@ -49,7 +49,11 @@ async fn refresh_tokens_are_listed_without_their_values() {
     assert_eq!(fixture.send_change("DELETE", &item_path, Value::Null).await.0, 204);
     let not_found = format!("The requested token with id {} could not be found.", token["id"].as_str().unwrap());
     for method in ["GET", "DELETE"] {
-        assert_eq!(fixture.send_change(method, &item_path, Value::Null).await, (404, json!({ "error": not_found })), "{method}");
+        assert_eq!(
+            fixture.send_change(method, &item_path, Value::Null).await,
+            (404, json!({ "error": not_found })),
+            "{method}"
+        );
     }
     assert_eq!(fixture.get(&format!("{LIST_PATH}?userId=mira")).await["totalResults"], 1);
     assert_eq!(fixture.send_change("DELETE", LIST_PATH, Value::Null).await.0, 204);

@@ -74,7 +74,12 @@ impl From<&StoredRecord<Clients>> for TokenClientView {
 impl TokenUserView {
     fn new(realm: &Realm, account: &StoredRecord<Users>) -> Self {
         let (id, name) = (account.key.1.to_string(), account.row.user_name.clone());
-        Self { at: endpoint_url(&realm.issuer, &format!("/scim/Users/{id}")), id, user_name: name.clone(), username: name }
+        Self {
+            at: endpoint_url(&realm.issuer, &format!("/scim/Users/{id}")),
+            id,
+            user_name: name.clone(),
+            username: name,
+        }
     }
 }
 

@@ -18,7 +18,8 @@ use woad_http::page::redirect_to_client;
 use woad_http::services::RandomError;
 use woad_http::{PageErrorKind, RawParametersCall, Services, cookie, render_error_page};
 use woad_identity::authorize::{
-    self, AuthorizeContext, AuthorizationRequest, CodeSeed, ConsentSource, AuthorizeDecision, MAX_WAIT, RedirectUrl, AuthorizeRequestError,
+    self, AuthorizationRequest, AuthorizeContext, AuthorizeDecision, AuthorizeRequestError, CodeSeed, ConsentSource,
+    MAX_WAIT, RedirectUrl,
 };
 use woad_identity::continuation::{self, ContinuationKind};
 use woad_identity::realm::{self, Realms};
@@ -85,11 +86,17 @@ impl ResolvedRequest {
             RequestSource::Signed(signed, fetched) => signed.verify(read, realm, fetched.as_ref())?,
             RequestSource::Pushed(request) => return Ok(Ok(new_request(request.as_ref().clone()))),
             RequestSource::Invalid(error) => Err(error.clone()),
-            RequestSource::Continuation(text) => return Ok(Self::from_continuation(read, realm, call, text)?.ok_or(NextStep::ErrorPage(PageErrorKind::Stale))),
+            RequestSource::Continuation(text) => {
+                return Ok(
+                    Self::from_continuation(read, realm, call, text)?.ok_or(NextStep::ErrorPage(PageErrorKind::Stale))
+                );
+            }
         };
         Ok(match parsed {
             Ok(parsed) => Ok(new_request(parsed.resolve(read, realm, &services.keys)?)),
-            Err(AuthorizeRequestError::Redirect(error)) => Err(next_step(authorize::evaluate_error(read, realm, &error)?)),
+            Err(AuthorizeRequestError::Redirect(error)) => {
+                Err(next_step(authorize::evaluate_error(read, realm, &error)?))
+            }
             Err(AuthorizeRequestError::Page(error)) => Err(NextStep::ErrorPage(error.into())),
         })
     }
@@ -100,17 +107,24 @@ impl ResolvedRequest {
         call: &RawParametersCall,
         text: &str,
     ) -> Result<Option<Self>, AbortError> {
-        let Some(opened) = continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, MAX_WAIT)? else {
+        let Some(opened) = continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, MAX_WAIT)?
+        else {
             return Ok(None);
         };
-        let request = authorize::resume(read, &realm.key, &opened.payload, call.page.pushed_request_binding().as_ref())?;
+        let request =
+            authorize::resume(read, &realm.key, &opened.payload, call.page.pushed_request_binding().as_ref())?;
         let (login_after_ms, continuation) = (Some(opened.issued_ms), Some(text.to_owned()));
         Ok(request.map(|request| Self { request, login_after_ms, continuation }))
     }
 
     /// Forwards the request to one of our pages. If it arrived in a continuation, that continuation is reused, because
     /// it records when the request was made.
-    fn forward_to(self, read: &impl Read, realm: &StoredRecord<Realms>, path: &'static str) -> Result<NextStep, AbortError> {
+    fn forward_to(
+        self,
+        read: &impl Read,
+        realm: &StoredRecord<Realms>,
+        path: &'static str,
+    ) -> Result<NextStep, AbortError> {
         let text = match self.continuation {
             Some(text) => text,
             None => continuation::sign(read, &realm.key, ContinuationKind::Authorization, &self.request.to_bytes())?,
@@ -149,7 +163,11 @@ pub(crate) async fn handle_get(services: Services, call: RawParametersCall) -> R
     response
 }
 
-async fn authorize_request(services: &Services, call: &RawParametersCall, source: &RequestSource) -> Result<NextStep, InternalError> {
+async fn authorize_request(
+    services: &Services,
+    call: &RawParametersCall,
+    source: &RequestSource,
+) -> Result<NextStep, InternalError> {
     let seed = CodeSeed { code: services.random()?, grant: services.random()? };
     let request = call.page.context.store_request();
     Ok(services.store.transact(&request, |tx| evaluate(services, tx, call, source, &seed)).await?.value)
@@ -173,8 +191,11 @@ fn evaluate(
         Some(hash) => session::validate(tx, &realm.key, hash)?.ok(),
         None => None,
     };
-    let arrival =
-        AuthorizeContext { request: &resolved.request, session: session.as_ref(), login_after_ms: resolved.login_after_ms };
+    let arrival = AuthorizeContext {
+        request: &resolved.request,
+        session: session.as_ref(),
+        login_after_ms: resolved.login_after_ms,
+    };
     let caller = call.page.caller(session.as_ref());
     let next = match authorize::approve(tx, &realm, &arrival, ConsentSource::Existing, seed, &caller)? {
         TxDecision::Commit(Ok(url)) => {

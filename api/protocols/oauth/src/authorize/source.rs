@@ -4,7 +4,9 @@
 use url::form_urlencoded::Serializer;
 use woad_connectors::federation::register_automatically;
 use woad_http::{RawParametersCall, Services};
-use woad_identity::authorize::{self, AuthorizationRequest, ParsedRequest, AuthorizeRequestError, IncomingRequest, SignedRequest};
+use woad_identity::authorize::{
+    self, AuthorizationRequest, AuthorizeRequestError, IncomingRequest, ParsedRequest, SignedRequest,
+};
 use woad_identity::client::FetchedKeys;
 use woad_identity::opaque::OpaqueToken;
 
@@ -51,7 +53,10 @@ impl RequestSource {
                 let request = page.context.store_request();
                 let opened =
                     services.store.transact(&request, |tx| authorize::open_pushed(tx, &page.realm.key, &uri, &browser));
-                opened.await?.value.map_or_else(|error| Self::Invalid(error.into()), |pushed| Self::Pushed(Box::new(pushed)))
+                opened
+                    .await?
+                    .value
+                    .map_or_else(|error| Self::Invalid(error.into()), |pushed| Self::Pushed(Box::new(pushed)))
             }
             Err(error) => Self::Invalid(error),
         })

@@ -6,8 +6,8 @@ use http::header::{CONTENT_TYPE, COOKIE};
 use url::form_urlencoded::Serializer;
 use woad_identity::consent::ConsentDuration;
 
-use crate::user_testing::{APP, WEB, WEB_SCOPES};
 use crate::testing::{FORM_CONTENT_TYPE, Fixture};
+use crate::user_testing::{APP, WEB, WEB_SCOPES};
 
 /// Returns a request like `WEB` with this redirect URI, which is given unencoded.
 fn query_with_redirect_uri(redirect_uri: &str) -> String {
@@ -20,7 +20,13 @@ fn query_with_redirect_uri(redirect_uri: &str) -> String {
 async fn redirects_only_to_registered_uris() {
     let fixture = Fixture::with_user();
     let cookie = fixture.sign_in();
-    assert!(fixture.authorize(&query_with_redirect_uri("https://rp.example/cb"), Some(&cookie)).await.location().starts_with("/consent?"));
+    assert!(
+        fixture
+            .authorize(&query_with_redirect_uri("https://rp.example/cb"), Some(&cookie))
+            .await
+            .location()
+            .starts_with("/consent?")
+    );
     let long = format!("https://rp.example/{}", "c".repeat(4096));
     for uri in [
         "https://rp.example/cb/",
@@ -197,7 +203,8 @@ async fn foreign_or_tampered_continuation_is_rejected() {
     let fixture = Fixture::with_user();
     fixture.insert_realm("two", "two.example.org");
     let text = fixture.authorize(WEB, None).await.redirect_parameter("continue").unwrap();
-    let elsewhere = fixture.call("GET", &format!("/authorize?continue={text}"), &[("host", "two.example.org")], "").await;
+    let elsewhere =
+        fixture.call("GET", &format!("/authorize?continue={text}"), &[("host", "two.example.org")], "").await;
     assert_eq!(elsewhere.status, 400);
     let changed = text.replacen(&text[4..5], if &text[4..5] == "A" { "B" } else { "A" }, 1);
     assert_eq!(fixture.authorize(&format!("continue={changed}"), None).await.status, 400);
@@ -214,13 +221,15 @@ async fn posted_request_is_redirected_to_get() {
     assert!(response.location().starts_with("/authorize?continue="));
     let pending = response.location().split_once('?').unwrap().1.to_owned();
     assert!(fixture.authorize(&pending, None).await.location().starts_with("/login?"));
-    let split = post("?client_id=web", "response_type=code&redirect_uri=https://rp.example/cb", FORM_CONTENT_TYPE).await;
+    let split =
+        post("?client_id=web", "response_type=code&redirect_uri=https://rp.example/cb", FORM_CONTENT_TYPE).await;
     assert!(split.location().starts_with("/authorize?continue="));
     assert_eq!(post("?client_id=web", WEB, FORM_CONTENT_TYPE).await.status, 400, "once in the query, once in the body");
     let error = post("?scope=openid", WEB, FORM_CONTENT_TYPE).await;
     assert_eq!(error.redirect_parameter("error").as_deref(), Some("invalid_request"));
     assert_eq!(post("", WEB, "application/json").await.status, 415);
-    let huge = fixture.call("POST", "/authorize", &[(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)], &"x".repeat(66_000)).await;
+    let huge =
+        fixture.call("POST", "/authorize", &[(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)], &"x".repeat(66_000)).await;
     assert_eq!(huge.status, 413);
 }
 

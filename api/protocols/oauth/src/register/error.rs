@@ -4,7 +4,9 @@ use axum::response::{IntoResponse, Response};
 use raft_store_core::StoreError;
 use woad_http::json::JsonError;
 use woad_http::services::RandomError;
-use woad_http::{BearerError, OAuthErrorCode, OAuthError, RegistrationOutcome, HttpRequestError, ErrorFormat, UnavailableError};
+use woad_http::{
+    BearerError, ErrorFormat, HttpRequestError, OAuthError, OAuthErrorCode, RegistrationOutcome, UnavailableError,
+};
 use woad_identity::client::registration::RegistrationError;
 
 /// The reason why a client registration or management request failed.
@@ -40,7 +42,9 @@ impl IntoResponse for RegistrationEndpointError {
         tracing::info!(reason = %self, "client registration rejected");
         match self {
             Self::Request(rejection) => rejection.respond(ErrorFormat::OAuth),
-            Self::Json(error) => OAuthError::new(OAuthErrorCode::InvalidClientMetadata, error.to_string()).into_response(),
+            Self::Json(error) => {
+                OAuthError::new(OAuthErrorCode::InvalidClientMetadata, error.to_string()).into_response()
+            }
             Self::Registration(error) => domain_error_response(&error),
             Self::Store(StoreError::Denied(denied)) => BearerError::from(denied).respond(ErrorFormat::OAuth),
             Self::Store(error) => OAuthError::from(error).into_response(),
@@ -51,8 +55,8 @@ impl IntoResponse for RegistrationEndpointError {
 
 fn domain_error_response(error: &RegistrationError) -> Response {
     use RegistrationError::{
-        Closed, GrantNotAllowed, Invalid, NotOwner, Privileged, LoginRequired, Suspended, TooManyClients, TooManyOwners, RateLimited,
-        InvalidToken,
+        Closed, GrantNotAllowed, Invalid, InvalidToken, LoginRequired, NotOwner, Privileged, RateLimited, Suspended,
+        TooManyClients, TooManyOwners,
     };
     let code = match error {
         LoginRequired => OAuthErrorCode::Unauthorized,

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use woad_identity::realm::ClientRegistrationPolicy;
 
 use super::tests::PATH;
-use crate::testing::{OAuthErrorExt, Fixture};
+use crate::testing::{Fixture, OAuthErrorExt};
 
 /// Returns valid client metadata with this field set.
 fn metadata_with(name: &str, value: Value) -> Value {
@@ -52,11 +52,7 @@ async fn fields_of_wrong_type_are_rejected_by_name() {
     for (name, value) in cases {
         let error = fixture.register(&metadata_with(name, value.clone())).await;
         assert_eq!(error.error(), (400, "invalid_client_metadata".to_owned()), "{name} {value}");
-        assert!(
-            error.json()["error_description"].as_str().unwrap().contains(name),
-            "{name} {value} {}",
-            error.text
-        );
+        assert!(error.json()["error_description"].as_str().unwrap().contains(name), "{name} {value} {}", error.text);
     }
     for name in texts.iter().chain(&lists).chain(&flags).filter(|name| **name != "redirect_uris") {
         let accepted = fixture.register(&metadata_with(name, Value::Null)).await;
@@ -131,7 +127,7 @@ async fn c10_pairwise_sector_is_the_single_host_of_the_redirect_uris() {
     for uris in [json!(["https://app.example/a", "https://other.example/a"]), json!(["http://127.0.0.1/a"])] {
         metadata["redirect_uris"] = uris;
         let error = fixture.register(&metadata).await;
-        assert!(error.status == 400 && error.text.contains("of one host"), "{}", error.text);
+        assert!(error.status == 400 && error.text.contains("on one host"), "{}", error.text);
     }
 }
 

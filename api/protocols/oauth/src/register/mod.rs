@@ -2,8 +2,8 @@
 //! `/register`, where old clients look for it. Both accept and return one object, which has the fields of RFC 7591 and
 //! those of INDIGO's client object.
 
-mod response;
 pub(crate) mod error;
+mod response;
 
 #[cfg(test)]
 mod metadata_test;
@@ -16,13 +16,13 @@ use raft_store_core::{Freshness, Tx, TxDecision, View};
 use woad_http::json::parse;
 use woad_http::media_type::MediaType;
 use woad_http::{OptionalAuthCall, RegistrationOutcome, Services};
-use woad_identity::client::registration::{self, NewCredentials, ManagementRequest, ClientMetadata, RegistrationError};
+use woad_identity::client::registration::{self, ClientMetadata, ManagementRequest, NewCredentials, RegistrationError};
 use woad_identity::client::{ClientSecret, to_object};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::{ClientId, realm};
 
-use response::{with_new_secrets, for_new_client, without_secrets};
 use error::RegistrationEndpointError;
+use response::{for_new_client, with_new_secrets, without_secrets};
 
 /// The maximum size of client metadata, 16 KiB; `oidc-agent` sends less than 1 KiB. An IP address that registers as
 /// often as it may stores at most 200 MB a day.
@@ -44,13 +44,17 @@ fn generate_credentials(services: &Services) -> Result<NewCredentials, Registrat
 async fn client_id_from_path(call: &mut OptionalAuthCall) -> Result<ClientId, RegistrationEndpointError> {
     let path = call.incoming.path_parameters().await?;
     // A malformed ID gets the same response as the ID of an unknown client.
-    path.first().and_then(|id| ClientId::parse(id).ok()).ok_or(RegistrationEndpointError::Registration(RegistrationError::InvalidToken))
+    path.first()
+        .and_then(|id| ClientId::parse(id).ok())
+        .ok_or(RegistrationEndpointError::Registration(RegistrationError::InvalidToken))
 }
 
 /// Handles `POST`: registers a client.
 pub(crate) async fn create(services: Services, mut call: OptionalAuthCall) -> Response {
     let result = register(&services, &mut call).await;
-    services.metrics.record_registration(result.as_ref().map_or_else(RegistrationEndpointError::outcome, |_| RegistrationOutcome::Registered));
+    services.metrics.record_registration(
+        result.as_ref().map_or_else(RegistrationEndpointError::outcome, |_| RegistrationOutcome::Registered),
+    );
     result.unwrap_or_else(RegistrationEndpointError::into_response)
 }
 
@@ -74,12 +78,16 @@ pub(crate) async fn get(services: Services, mut call: OptionalAuthCall) -> Resul
         Ok(stored) => to_object(&id, &stored.row).map(Ok),
         Err(error) => Ok(Err(error)),
     };
-    let client = services.store.view(&call.incoming.context.store_request(), Freshness::Linearizable, query).await?.value?;
+    let client =
+        services.store.view(&call.incoming.context.store_request(), Freshness::Linearizable, query).await?.value?;
     Ok(without_secrets(&call.realm, &client).into_response())
 }
 
 /// Handles `PUT`: replaces a client's metadata.
-pub(crate) async fn replace(services: Services, mut call: OptionalAuthCall) -> Result<Response, RegistrationEndpointError> {
+pub(crate) async fn replace(
+    services: Services,
+    mut call: OptionalAuthCall,
+) -> Result<Response, RegistrationEndpointError> {
     let id = client_id_from_path(&mut call).await?;
     let (metadata, credentials) = (read_metadata(&mut call).await?, generate_credentials(&services)?);
     let managed = ManagementRequest { id: &id, token: call.secret.as_deref() };
@@ -92,7 +100,10 @@ pub(crate) async fn replace(services: Services, mut call: OptionalAuthCall) -> R
 }
 
 /// Handles `DELETE`: deletes a client. Once this has responded, its tokens are invalid on every node.
-pub(crate) async fn delete(services: Services, mut call: OptionalAuthCall) -> Result<StatusCode, RegistrationEndpointError> {
+pub(crate) async fn delete(
+    services: Services,
+    mut call: OptionalAuthCall,
+) -> Result<StatusCode, RegistrationEndpointError> {
     let id = client_id_from_path(&mut call).await?;
     let managed = ManagementRequest { id: &id, token: call.secret.as_deref() };
     let run = |tx: &mut Tx<'_>| registration::remove(tx, &call.realm.key, managed, &call.caller);
@@ -102,7 +113,10 @@ pub(crate) async fn delete(services: Services, mut call: OptionalAuthCall) -> Re
 
 /// Handles `POST …/redeem`, with the registration access token as the body: makes the signed-in user an owner of the
 /// client.
-pub(crate) async fn redeem(services: Services, mut call: OptionalAuthCall) -> Result<Response, RegistrationEndpointError> {
+pub(crate) async fn redeem(
+    services: Services,
+    mut call: OptionalAuthCall,
+) -> Result<Response, RegistrationEndpointError> {
     let id = client_id_from_path(&mut call).await?;
     let body = call.incoming.read_bytes(MediaType::Token, MAX_TOKEN_BYTES).await?;
     let token = std::str::from_utf8(&body).unwrap_or_default().trim().trim_matches('"');

@@ -52,7 +52,11 @@ pub(super) fn without_secrets(realm: &StoredRecord<Realms>, client: &ClientObjec
 
 /// Builds the response for a newly registered client. Boolean flags are included only if they differ from their usual
 /// values: `oidc-agent` cannot parse `true` and `false` here, and would lose the registration access token.
-pub(super) fn for_new_client(realm: &StoredRecord<Realms>, registered: &RegisteredClient, credentials: &NewCredentials) -> Json<Value> {
+pub(super) fn for_new_client(
+    realm: &StoredRecord<Realms>,
+    registered: &RegisteredClient,
+    credentials: &NewCredentials,
+) -> Json<Value> {
     let Json(response) = with_new_secrets(realm, registered, credentials, true);
     // Strings, numbers and lists of them always serialise to JSON.
     let mut response = serde_json::to_value(response).unwrap_or_default();
@@ -64,9 +68,15 @@ pub(super) fn for_new_client(realm: &StoredRecord<Realms>, registered: &Register
 
 /// Builds the response for a client that was just registered or updated, with its new secrets. `with_token` is set if
 /// it has a new registration access token.
-pub(super) fn with_new_secrets(realm: &StoredRecord<Realms>, registered: &RegisteredClient, credentials: &NewCredentials, with_token: bool) -> Json<ClientInformationResponse> {
+pub(super) fn with_new_secrets(
+    realm: &StoredRecord<Realms>,
+    registered: &RegisteredClient,
+    credentials: &NewCredentials,
+    with_token: bool,
+) -> Json<ClientInformationResponse> {
     let rejected_scopes = &registered.rejected_scopes;
-    let warning = || format!("These scopes were omitted because only an operator can assign them to a client: {rejected_scopes}");
+    let warning =
+        || format!("These scopes were omitted because only an operator can assign them to a client: {rejected_scopes}");
     Json(ClientInformationResponse {
         client_secret: registered.with_secret.then(|| credentials.secret.reveal().to_owned()),
         client_secret_expires_at: registered.with_secret.then_some(0),

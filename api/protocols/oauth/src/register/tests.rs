@@ -5,12 +5,12 @@ use serde_json::{Value, json};
 use url::form_urlencoded::byte_serialize;
 use woad_identity::client::registration::{self, IDLE_LIFETIME_MS, UNUSED_LIFETIME_MS};
 use woad_identity::consent::ConsentDuration;
-use woad_identity::realm::{self, RealmPatch, ClientRegistrationPolicy, SettingsPatch};
+use woad_identity::realm::{self, ClientRegistrationPolicy, RealmPatch, SettingsPatch};
 use woad_identity::{Caller, ClientId};
 use woad_test_realm::{ANNA, vo};
 
+use crate::testing::{FORM_CONTENT_TYPE, Fixture, OAuthErrorExt, TestResponse, basic};
 use crate::user_testing::{CHALLENGE, VERIFIER};
-use crate::testing::{TestResponse, FORM_CONTENT_TYPE, OAuthErrorExt, Fixture, basic};
 
 pub(super) const PATH: &str = "/iam/api/client-registration";
 const JSON: (&str, &str) = ("content-type", "application/json");
@@ -20,7 +20,8 @@ const SAME_ORIGIN: (&str, &str) = ("sec-fetch-site", "same-origin");
 impl Fixture {
     pub(super) fn with_registration_open_to(registrants: ClientRegistrationPolicy) -> Self {
         let fixture = Self::with_user();
-        let settings = SettingsPatch { client_registration: Some(registrants.name().to_owned()), ..SettingsPatch::default() };
+        let settings =
+            SettingsPatch { client_registration: Some(registrants.name().to_owned()), ..SettingsPatch::default() };
         let patch = RealmPatch { settings, ..RealmPatch::default() };
         fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
         fixture
@@ -50,7 +51,8 @@ impl Fixture {
     /// Signs Anna in at a public client and returns the token endpoint's response.
     async fn sign_in_at(&self, client: &Value, redirect_uri: &str, scope: &str) -> TestResponse {
         let id = client["client_id"].as_str().unwrap();
-        let url = self.consent(&self.sign_in(), &authorization_query(id, redirect_uri, scope), scope, ConsentDuration::Once);
+        let url =
+            self.consent(&self.sign_in(), &authorization_query(id, redirect_uri, scope), scope, ConsentDuration::Once);
         let code =
             url::Url::parse(&url).unwrap().query_pairs().find(|(name, _)| name == "code").unwrap().1.into_owned();
         let redirect: String = byte_serialize(redirect_uri.as_bytes()).collect();
@@ -145,7 +147,10 @@ async fn desktop_clients_may_use_any_port_and_custom_schemes() {
     server["token_endpoint_auth_method"] = json!("client_secret_basic");
     let server = fixture.register_ok(&server).await;
     let id = server["client_id"].as_str().unwrap();
-    assert_eq!(fixture.authorize(&authorization_query(id, "http://localhost:4002/cb", "openid"), None).await.status, 400);
+    assert_eq!(
+        fixture.authorize(&authorization_query(id, "http://localhost:4002/cb", "openid"), None).await.status,
+        400
+    );
     let unproved = authorization_query(id, "cursor://app/cb", "openid").replace("code_challenge", "x");
     let response = fixture.authorize(&unproved, None).await;
     assert_eq!(response.redirect_parameter("error").as_deref(), Some("invalid_request"), "{}", response.location());
@@ -158,7 +163,8 @@ async fn client_registered_without_scope_may_request_offline_access() {
     let scopes = client["scope"].as_str().unwrap();
     assert!(scopes.starts_with("openid profile") && scopes.contains("offline_access"), "{scopes}");
     let id = client["client_id"].as_str().unwrap();
-    let page = fixture.authorize(&authorization_query(id, "http://127.0.0.1:9/cb", "openid offline_access"), None).await;
+    let page =
+        fixture.authorize(&authorization_query(id, "http://127.0.0.1:9/cb", "openid offline_access"), None).await;
     assert!(page.location().starts_with("/login"), "{}", page.location());
     let tokens = fixture.sign_in_at(&client, "http://127.0.0.1:9/cb", "openid offline_access").await;
     assert!(tokens.json()["refresh_token"].is_string(), "{}", tokens.text);
@@ -211,7 +217,8 @@ async fn client_credentials_token_records_use_once_a_day() {
     let fixture = Fixture::with_registration_open_to(ClientRegistrationPolicy::Users);
     let robot = json!({"client_name": "Robot", "grant_types": ["client_credentials"], "scope": "openid"});
     let cookie = fixture.sign_in();
-    let created = fixture.call("POST", PATH, &[JSON, SAME_ORIGIN, (COOKIE.as_str(), &cookie)], &robot.to_string()).await;
+    let created =
+        fixture.call("POST", PATH, &[JSON, SAME_ORIGIN, (COOKIE.as_str(), &cookie)], &robot.to_string()).await;
     assert_eq!(created.status, 201, "{}", created.text);
     let robot = created.json();
     let token = async || fixture.post_token_request(&robot, "grant_type=client_credentials").await.status;
@@ -234,7 +241,7 @@ async fn registration_cannot_add_a_key_type_to_the_jwks() {
     assert_eq!(rejected.error(), (400, "invalid_client_metadata".to_owned()));
     assert_eq!(
         rejected.json()["error_description"],
-        "invalid id_token_signed_response_alg: another one: an operator has to allow EdDSA in this realm first"
+        "invalid id_token_signed_response_alg: an operator has to allow EdDSA in this realm first"
     );
     assert_eq!(fixture.get("/jwk").await.text, before);
 }
@@ -263,7 +270,10 @@ async fn registration_token_reads_updates_and_deletes_client_at_both_paths() {
         let created = fixture.call("POST", path, &[JSON], &metadata.to_string()).await.json();
         let id = created["client_id"].as_str().unwrap();
         assert_eq!(created["registration_client_uri"], format!("https://{}{PATH}/{id}", woad_test_realm::HOST_NAME));
-        assert_eq!((&created["client_secret_expires_at"], created["client_secret"].as_str().unwrap().len()), (&json!(0), 86));
+        assert_eq!(
+            (&created["client_secret_expires_at"], created["client_secret"].as_str().unwrap().len()),
+            (&json!(0), 86)
+        );
         let bearer = |client: &Value| format!("Bearer {}", client["registration_access_token"].as_str().unwrap());
         let (path, first) = (format!("{path}/{id}"), bearer(&created));
         let read = fixture.call("GET", &path, &[("authorization", &first)], "").await;
@@ -353,7 +363,11 @@ async fn registration_token_holder_can_become_owner() {
 
 #[tokio::test]
 async fn discovery_lists_registration_endpoint_unless_registration_is_closed() {
-    for (registrants, is_listed) in [(ClientRegistrationPolicy::Nobody, false), (ClientRegistrationPolicy::Users, true), (ClientRegistrationPolicy::Anyone, true)] {
+    for (registrants, is_listed) in [
+        (ClientRegistrationPolicy::Nobody, false),
+        (ClientRegistrationPolicy::Users, true),
+        (ClientRegistrationPolicy::Anyone, true),
+    ] {
         let fixture = Fixture::with_registration_open_to(registrants);
         let document = fixture.get("/.well-known/openid-configuration").await.json();
         assert_eq!(document.get("registration_endpoint").is_some(), is_listed, "{registrants:?}");

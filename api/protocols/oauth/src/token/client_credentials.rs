@@ -5,14 +5,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use axum::response::Response;
-use raft_store_core::{AbortError, StoreResponse, Freshness, Read, StoreRequest, StoreError, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Freshness, Read, StoreError, StoreRequest, StoreResponse, Tx, TxDecision, View};
 use woad_connectors::refresh_user;
 use woad_http::{ClientCall, Services};
 use woad_identity::ClientId;
 use woad_identity::client::GrantType;
 use woad_identity::client::registration::{self, should_record_use};
-use woad_identity::keys::Signer;
 use woad_identity::credential::{PresentedCredential, list_external_owners};
+use woad_identity::keys::Signer;
 use woad_identity::realm;
 use woad_identity::scope::ScopeList;
 use woad_identity::token::{IssueTokenRequest, PreparedToken, TokenSubject, decide, issue};
@@ -20,7 +20,7 @@ use woad_identity::token::{IssueTokenRequest, PreparedToken, TokenSubject, decid
 use super::TokenRequest;
 use super::error::TokenError;
 use super::response::IssuedTokens;
-use crate::client_auth::{RealmClient, read_with_single_use_credentials, authenticate_client};
+use crate::client_auth::{RealmClient, authenticate_client, read_with_single_use_credentials};
 
 /// The maximum time that a request waits for its client's last use to be recorded.
 const RECORD_USE_TIMEOUT: Duration = Duration::from_millis(500);
@@ -68,11 +68,13 @@ pub(super) async fn grant(
     let scopes = scopes.as_ref();
     let random = services.random()?;
     let outcome = if call.is_single_use() {
-        let evaluate = |tx: &Tx<'_>, authenticated: &RealmClient| evaluate(services, tx, authenticated, scopes, params, random);
+        let evaluate =
+            |tx: &Tx<'_>, authenticated: &RealmClient| evaluate(services, tx, authenticated, scopes, params, random);
         Box::pin(revalidate_owners(services, call, scopes)).await?;
         Box::pin(read_with_single_use_credentials(services, call, evaluate)).await?
     } else {
-        let (freshness, has_owner_scopes) = (Freshness::Issuing { grace: call.realm.row.grace() }, AtomicBool::new(false));
+        let (freshness, has_owner_scopes) =
+            (Freshness::Issuing { grace: call.realm.row.grace() }, AtomicBool::new(false));
         let evaluate = |view: &View<'_>, authenticated: &RealmClient| {
             has_owner_scopes.store(!authenticated.1.record().owner_scope.is_empty(), Ordering::Relaxed);
             evaluate(services, view, authenticated, scopes, params, random)
@@ -119,7 +121,8 @@ async fn revalidate_owners(
     let scopes = scopes.cloned().unwrap_or_default();
     let Ok(id) = ClientId::parse(&call.credentials.client_id) else { return Ok(false) };
     let is_due = |view: &View<'_>| {
-        Ok(!list_external_owners(view, &call.realm, &id, &scopes)?.is_empty() && authenticate_client(view, call)?.is_ok())
+        Ok(!list_external_owners(view, &call.realm, &id, &scopes)?.is_empty()
+            && authenticate_client(view, call)?.is_ok())
     };
     let is_due = services.store.view(&call.context.store_request(), Freshness::Local, is_due).await?.value;
     if is_due {

@@ -4,8 +4,8 @@ use axum::response::Response;
 use raft_store_core::{Freshness, StoreError};
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
-use woad_identity::device::{self, PollError, PresentedDeviceCode};
 use woad_identity::credential::PresentedCredential;
+use woad_identity::device::{self, PollError, PresentedDeviceCode};
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -54,7 +54,10 @@ pub(super) async fn grant(
 async fn map_store_error(services: &Services, call: &ClientCall, code: &str, error: StoreError) -> TokenError {
     let is_transient = matches!(
         error,
-        StoreError::Unavailable { .. } | StoreError::OutcomeUnknown { .. } | StoreError::Contended | StoreError::Stopped
+        StoreError::Unavailable { .. }
+            | StoreError::OutcomeUnknown { .. }
+            | StoreError::Contended
+            | StoreError::Stopped
     );
     if !is_transient {
         return error.into();

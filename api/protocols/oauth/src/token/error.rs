@@ -4,14 +4,17 @@ use http::StatusCode;
 use raft_store_core::StoreError;
 use woad_connectors::UserRefreshError;
 use woad_http::services::RandomError;
-use woad_http::{ClientCertError, OAuthErrorCode, CertificateAuthError, OAuthError, PasswordPoolError, AUTH_FAILURE_EVENT, RateLimitError, UnavailableError};
+use woad_http::{
+    AUTH_FAILURE_EVENT, CertificateAuthError, ClientCertError, OAuthError, OAuthErrorCode, PasswordPoolError,
+    RateLimitError, UnavailableError,
+};
 use woad_identity::audience::AudienceError;
 use woad_identity::client::ClientAuthError;
 use woad_identity::code::RedeemCodeError;
 use woad_identity::device::{INTERVAL_SECONDS, PollError};
-use woad_identity::direct::{PasswordAttemptError, CertificateGrantError, PasswordGrantError};
+use woad_identity::direct::{CertificateGrantError, PasswordAttemptError, PasswordGrantError};
 use woad_identity::exchange::ExchangeError;
-use woad_identity::grant::{InactiveGrantReason, GrantError};
+use woad_identity::grant::{GrantError, InactiveGrantReason};
 use woad_identity::keys::{KeyUnavailableError, SignError};
 use woad_identity::refresh::RefreshGrantError;
 use woad_identity::scope::{InvalidScopeError, ScopeRequestError};
@@ -121,7 +124,9 @@ impl TokenError {
             Self::Scope(_) => OAuthError::new(OAuthErrorCode::InvalidScope, description),
             Self::Client(ClientCheckError::Auth(ClientAuthError::Suspended)) => suspended_client_error(client_id),
             Self::Client(auth_error) => auth_error.into_oauth_error(client_id),
-            Self::Denied(denial) | Self::Attempt(PasswordAttemptError::Denied(denial)) => map_issue_denial(&denial, client_id),
+            Self::Denied(denial) | Self::Attempt(PasswordAttemptError::Denied(denial)) => {
+                map_issue_denial(&denial, client_id)
+            }
             Self::Code(error) => map_code_error(&error, client_id),
             Self::Refresh(error) => map_refresh_error(&error, client_id),
             Self::Exchange(error) => map_exchange_error(&error, client_id),
@@ -131,10 +136,13 @@ impl TokenError {
             }
             Self::NoCertificate(CertificateAuthError::Throttled { seconds }) => rate_limit_error(&description, seconds),
             Self::NoCertificate(CertificateAuthError::Rejected(ClientCertError::Missing)) => {
-                let hint = "use the URL under mtls_endpoint_aliases in the discovery document, which requests a certificate";
+                let hint =
+                    "use the URL under mtls_endpoint_aliases in the discovery document, which requests a certificate";
                 OAuthError::new(OAuthErrorCode::InvalidRequest, format!("{description}: {hint}"))
             }
-            Self::NoCertificate(CertificateAuthError::Rejected(_)) => OAuthError::new(OAuthErrorCode::InvalidRequest, description),
+            Self::NoCertificate(CertificateAuthError::Rejected(_)) => {
+                OAuthError::new(OAuthErrorCode::InvalidRequest, description)
+            }
             Self::Password(PasswordGrantError::Login(denial)) => {
                 tracing::info!(
                     "@type" = AUTH_FAILURE_EVENT,
@@ -146,13 +154,13 @@ impl TokenError {
                 // INDIGO's text.
                 OAuthError::new(OAuthErrorCode::InvalidGrant, "Bad credentials")
             }
-            Self::Certificate(CertificateGrantError::Login(_)) | Self::IdentitySource(UserRefreshError::UserNotListed) => {
+            Self::Certificate(CertificateGrantError::Login(_))
+            | Self::IdentitySource(UserRefreshError::UserNotListed) => {
                 OAuthError::new(OAuthErrorCode::InvalidGrant, description)
             }
             Self::Password(PasswordGrantError::Grant(denial))
-            | Self::Certificate(CertificateGrantError::Grant(denial)) => {
-                map_grant_denial(&denial, client_id).unwrap_or_else(|| OAuthError::new(OAuthErrorCode::InvalidGrant, description))
-            }
+            | Self::Certificate(CertificateGrantError::Grant(denial)) => map_grant_denial(&denial, client_id)
+                .unwrap_or_else(|| OAuthError::new(OAuthErrorCode::InvalidGrant, description)),
             Self::RateLimited(error) => error.into(),
             Self::Busy(error) => UnavailableError::from(error).into(),
             Self::IdentitySource(UserRefreshError::Connector(fault)) => UnavailableError::from(fault).into(),
@@ -197,9 +205,10 @@ fn map_grant_denial(denial: &GrantError, client_id: &str) -> Option<OAuthError> 
 pub(crate) fn map_issue_denial(denial: &IssueTokenError, client_id: &str) -> OAuthError {
     let description = denial.to_string();
     match denial {
-        IssueTokenError::Scope(ScopeRequestError::NotAllowed(scope)) => {
-            OAuthError::new(OAuthErrorCode::InvalidScope, format!("Scope '{scope}' not allowed for client '{client_id}'"))
-        }
+        IssueTokenError::Scope(ScopeRequestError::NotAllowed(scope)) => OAuthError::new(
+            OAuthErrorCode::InvalidScope,
+            format!("Scope '{scope}' not allowed for client '{client_id}'"),
+        ),
         IssueTokenError::Scope(ScopeRequestError::Malformed(_) | ScopeRequestError::NotMember(_)) => {
             OAuthError::new(OAuthErrorCode::InvalidScope, description)
         }
@@ -210,7 +219,9 @@ pub(crate) fn map_issue_denial(denial: &IssueTokenError, client_id: &str) -> OAu
         IssueTokenError::UserNotFound | IssueTokenError::UserBlocked(_) | IssueTokenError::SecondFactorRequired => {
             OAuthError::new(OAuthErrorCode::InvalidGrant, description)
         }
-        IssueTokenError::TooLarge | IssueTokenError::MissingBinding(_) => OAuthError::new(OAuthErrorCode::InvalidRequest, description),
+        IssueTokenError::TooLarge | IssueTokenError::MissingBinding(_) => {
+            OAuthError::new(OAuthErrorCode::InvalidRequest, description)
+        }
     }
 }
 
@@ -247,7 +258,11 @@ fn map_device_error(error: &PollError, client_id: &str) -> OAuthError {
         PollError::Denied => OAuthErrorCode::AccessDenied,
         PollError::Expired => OAuthErrorCode::ExpiredToken,
         PollError::Grant(denial) => return map_grant_denial(denial, client_id).unwrap_or_else(invalid_code),
-        PollError::NotFound | PollError::ClientMismatch | PollError::InvalidVerifier | PollError::AlreadyRedeemed | PollError::Reused => {
+        PollError::NotFound
+        | PollError::ClientMismatch
+        | PollError::InvalidVerifier
+        | PollError::AlreadyRedeemed
+        | PollError::Reused => {
             return invalid_code();
         }
     };
@@ -265,8 +280,12 @@ fn map_refresh_error(error: &RefreshGrantError, client_id: &str) -> OAuthError {
             tracing::warn!(client_id, "refresh token reused: its family has been revoked");
             OAuthError::new(OAuthErrorCode::InvalidGrant, "Invalid refresh token")
         }
-        RefreshGrantError::NotFound | RefreshGrantError::ClientMismatch | RefreshGrantError::BindingNotProven => invalid_token(),
-        RefreshGrantError::ScopeNotGranted(_) | RefreshGrantError::NoScope => OAuthError::new(OAuthErrorCode::InvalidScope, error.to_string()),
+        RefreshGrantError::NotFound | RefreshGrantError::ClientMismatch | RefreshGrantError::BindingNotProven => {
+            invalid_token()
+        }
+        RefreshGrantError::ScopeNotGranted(_) | RefreshGrantError::NoScope => {
+            OAuthError::new(OAuthErrorCode::InvalidScope, error.to_string())
+        }
         RefreshGrantError::Grant(denial) => map_grant_denial(denial, client_id).unwrap_or_else(invalid_token),
     }
 }
@@ -298,9 +317,10 @@ fn map_exchange_error(error: &ExchangeError, client_id: &str) -> OAuthError {
         | ExchangeError::ScopeDeniedByPolicy(_)
         | ExchangeError::ScopeNotInSubjectToken(_)
         | ExchangeError::NoScope => OAuthError::new(OAuthErrorCode::InvalidScope, description),
-        ExchangeError::ScopeNotHeldByClient(scope) => {
-            OAuthError::new(OAuthErrorCode::InvalidScope, format!("Scope '{scope}' not allowed for client '{client_id}'"))
-        }
+        ExchangeError::ScopeNotHeldByClient(scope) => OAuthError::new(
+            OAuthErrorCode::InvalidScope,
+            format!("Scope '{scope}' not allowed for client '{client_id}'"),
+        ),
         ExchangeError::Issue(denial) => map_issue_denial(denial, client_id),
     }
 }

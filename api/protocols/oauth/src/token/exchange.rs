@@ -3,13 +3,13 @@
 use axum::response::Response;
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
-use woad_identity::exchange::{self, PresentedExchange};
 use woad_identity::credential::PresentedCredential;
+use woad_identity::exchange::{self, PresentedExchange};
 use woad_identity::scope::ScopeList;
 use woad_identity::token::GrantId;
 
 use super::error::TokenError;
-use super::redeem::{TokenIssuance, LoggedSubject, redeem_credential};
+use super::redeem::{LoggedSubject, TokenIssuance, redeem_credential};
 use super::{TokenRequest, certificate};
 
 const ACCESS_TOKEN: &str = "urn:ietf:params:oauth:token-type:access_token";

@@ -43,7 +43,12 @@ async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Respon
     let name = call.form.get("grant_type").ok_or(TokenError::GrantMissing)?;
     let grant = SupportedGrant::by_name(name).ok_or(TokenError::GrantUnsupported)?;
     let request = TokenRequest::from_call(call)?;
-    woad_connectors::federation::register_automatically(services, (&call.context, &call.realm), &call.credentials.client_id).await;
+    woad_connectors::federation::register_automatically(
+        services,
+        (&call.context, &call.realm),
+        &call.credentials.client_id,
+    )
+    .await;
     match grant {
         SupportedGrant::ClientCredentials => client_credentials::grant(services, call, &request).await,
         // Boxed, so that requests for other grants do not reserve space for these futures.

@@ -7,7 +7,8 @@ use woad_connectors::{SourceRequestContext, UserRefreshError};
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
 use woad_identity::direct::{
-    PasswordAttemptError, DirectGrantRequest, PasswordGrantError, PresentedPassword, begin_password_attempt, redeem_password,
+    DirectGrantRequest, PasswordAttemptError, PasswordGrantError, PresentedPassword, begin_password_attempt,
+    redeem_password,
 };
 use woad_identity::rejection::RejectionKind;
 use woad_identity::scope::ScopeList;
@@ -17,7 +18,7 @@ use zeroize::Zeroizing;
 
 use super::TokenRequest;
 use super::error::TokenError;
-use super::redeem::{TokenIssuance, record_user_token, evaluate};
+use super::redeem::{TokenIssuance, evaluate, record_user_token};
 use crate::client_auth::{ClientCheckError, transact_as_client};
 
 /// Counts the attempt, verifies the password, and issues tokens in a second transaction.
@@ -27,7 +28,8 @@ pub(super) async fn grant(
     request: &TokenRequest,
 ) -> Result<Response, TokenError> {
     let login = text::trim(call.form.get("username").ok_or(TokenError::MissingParameter("username"))?);
-    let password = Zeroizing::new(call.form.get("password").ok_or(TokenError::MissingParameter("password"))?.to_owned());
+    let password =
+        Zeroizing::new(call.form.get("password").ok_or(TokenError::MissingParameter("password"))?.to_owned());
     let scopes = call.form.get("scope").map(ScopeList::parse).transpose()?;
     let secret = services.random()?;
     let token_params = DirectGrantRequest {
@@ -51,8 +53,11 @@ pub(super) async fn grant(
     }
     let (mut attempt, client) = started?;
     let store_request = call.context.store_request();
-    let (source_context, account) = (SourceRequestContext::anonymous(services, &call.context), (&call.realm.key, login));
-    let proof = woad_connectors::verify_password(&source_context, account, (&mut attempt, hash_slot), password).await.map_err(UserRefreshError::from)?;
+    let (source_context, account) =
+        (SourceRequestContext::anonymous(services, &call.context), (&call.realm.key, login));
+    let proof = woad_connectors::verify_password(&source_context, account, (&mut attempt, hash_slot), password)
+        .await
+        .map_err(UserRefreshError::from)?;
     let presented = PresentedPassword { attempt: &attempt, proof: &proof, request: token_params };
     let outcome = services.store.transact(&store_request, |tx| {
         let Some(realm) = realm::get(tx, &call.realm.key)? else {

@@ -3,18 +3,18 @@
 use std::sync::Arc;
 
 use axum::response::Response;
-use raft_store_core::{AbortError, StoreResponse, Read, Revision, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Revision, StoreResponse, StoredRecord, Tx, TxDecision};
 use woad_connectors::{ConnectorError, UserRefreshError, refresh_user};
 use woad_http::{ClientCall, Services};
 use woad_identity::client::{AuthenticatedClient, GrantType, registration};
 use woad_identity::code;
+use woad_identity::credential::PresentedCredential;
 use woad_identity::expiry::LifecycleSubject;
 use woad_identity::grant::GrantSubject;
 use woad_identity::keys::{IdTokenSigner, Signer};
-use woad_identity::credential::PresentedCredential;
 use woad_identity::realm::Realms;
 use woad_identity::refresh::RefreshToken;
-use woad_identity::token::{IdTokenRequest, TokenPermit, issue_id_token, issue};
+use woad_identity::token::{IdTokenRequest, TokenPermit, issue, issue_id_token};
 use woad_identity::user::Users;
 use woad_identity::{Caller, TxResult};
 
@@ -45,7 +45,10 @@ pub(super) async fn redeem_credential<T: Send, E: Into<TokenError>>(
         UserRefreshError::Connector(ConnectorError::Store(error)) => TokenError::Store(error),
         error => error.into(),
     })?;
-    let outcome = transact_as_client(services, call, |tx, authenticated| evaluate(services, tx, call, authenticated, &redeem, permit)).await?;
+    let outcome = transact_as_client(services, call, |tx, authenticated| {
+        evaluate(services, tx, call, authenticated, &redeem, permit)
+    })
+    .await?;
     if let Ok((redeemed, _)) = &outcome.value {
         record_user_token(services, call, permit(redeemed));
     }
@@ -97,7 +100,12 @@ pub(super) fn evaluate<T, E: Into<TokenError>>(
 /// Checks before the commit that the access token can be issued: if it is too large, the client must not lose its code
 /// or refresh token, which count as used once they are committed. The token carries the commit's revision, which is not
 /// known yet; the highest revision is used in its place, since none is longer as text.
-fn check_issuable(services: &Services, call: &ClientCall, permit: &TokenPermit, signer: &Signer) -> Result<(), TokenError> {
+fn check_issuable(
+    services: &Services,
+    call: &ClientCall,
+    permit: &TokenPermit,
+    signer: &Signer,
+) -> Result<(), TokenError> {
     // The device grant is exempt from the user's rate limit: a device gives up on any error that RFC 8628 does not
     // define.
     let user = permit.user().filter(|_| call.form.get("grant_type") != Some(GrantType::DeviceCode.name()));
@@ -172,9 +180,12 @@ impl<'a> TokenIssuance<'a> {
     ) -> Result<Response, TokenError> {
         let prepared = issue(self.permit, &signers.access, access_random, Some(revision))?;
         let access_token = prepared.sign(&signers.access)?;
-        let id_token_request = IdTokenRequest { nonce: self.nonce, auth_time: self.auth_time, access_token: &access_token };
+        let id_token_request =
+            IdTokenRequest { nonce: self.nonce, auth_time: self.auth_time, access_token: &access_token };
         let with_id_token = self.permit.has_id_token();
-        let id_token = with_id_token.then(|| issue_id_token(self.permit, &id_token_request, &signers.id, id_random)).transpose()?;
+        let id_token = with_id_token
+            .then(|| issue_id_token(self.permit, &id_token_request, &signers.id, id_random))
+            .transpose()?;
         let issued = IssuedTokens {
             grant: self.grant,
             prepared: &prepared,

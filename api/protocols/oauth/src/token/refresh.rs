@@ -9,7 +9,7 @@ use woad_identity::scope::ScopeList;
 
 use super::TokenRequest;
 use super::error::TokenError;
-use super::redeem::{TokenIssuance, LoggedSubject, redeem_credential};
+use super::redeem::{LoggedSubject, TokenIssuance, redeem_credential};
 
 /// Redeems the refresh token. This writes nothing if the client keeps both its refresh token and its earlier access
 /// tokens. Even then a refresh needs a quorum, so that no tokens are issued after a suspension that this node has not

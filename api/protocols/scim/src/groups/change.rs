@@ -1,16 +1,16 @@
 //! Steps shared by all operations that change a group.
 
 use raft_store_core::{AbortError, StoredRecord, Tx};
-use woad_identity::access::{WriteAccess, Permission};
+use woad_identity::access::{Permission, WriteAccess};
 use woad_identity::group::{self, CreateGroupError, Groups};
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::{Caller, DomainError, GroupId};
 
 use super::fields::GroupFields;
 use super::members::{MemberChange, MembershipWriter};
 use crate::call::ScimCall;
-use crate::etag::Preconditions;
 use crate::error::ScimApiError;
+use crate::etag::Preconditions;
 
 /// Loads the group, if the caller may change it and it meets the conditions in `If-Match` and `If-None-Match`.
 pub(super) fn load_for_update<'c>(
@@ -42,7 +42,8 @@ pub(super) fn write_group(
     let (realm, id) = (&stored.key.0, stored.key.1);
     let (source, caller) = (call.scim_source(tx)?, effective_caller(tx, call, id)?);
     if stored.row.parent() != fields.parent {
-        let parent = source.as_ref().map(|source| source.resolve_parent(tx, fields.parent, &id.0).into_result()).transpose()?;
+        let parent =
+            source.as_ref().map(|source| source.resolve_parent(tx, fields.parent, &id.0).into_result()).transpose()?;
         group::set_parent(tx, realm, id, parent.unwrap_or(fields.parent), &caller).into_result()?;
     }
     if let Some(Err(invalid)) = source.map(|source| source.validate_group_name(&fields.patch)) {

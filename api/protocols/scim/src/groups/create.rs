@@ -13,14 +13,15 @@ use super::fields::{self, GroupFields};
 use super::members::{self, MemberChange, MembershipWriter};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
-use crate::resource::{respond_created, resolve_projection};
+use crate::resource::{resolve_projection, respond_created};
 
 pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
     let projection = resolve_projection(&call, &GROUPS)?;
     let resource = call.parse_resource(&services, &GROUPS, Permission::CreateSubgroups).await?;
     let key = call.idempotency_key(resource.clone())?;
     let GroupFields { patch, parent } = fields::from_resource(&resource)?;
-    let users = members::parse_limited_ids(resource.get("members").and_then(Value::as_array).map_or(&[], Vec::as_slice))?;
+    let users =
+        members::parse_limited_ids(resource.get("members").and_then(Value::as_array).map_or(&[], Vec::as_slice))?;
     let add_members = MemberChange::Add(users);
     let id = GroupId::from_random(services.random()?);
     let new = NewGroup {

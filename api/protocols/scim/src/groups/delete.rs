@@ -7,9 +7,9 @@ use woad_identity::group;
 use woad_identity::step::TransactionStep;
 
 use super::change::{effective_caller, load_for_update};
-use crate::response;
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
+use crate::response;
 
 pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
     let id = super::group_id_from_path(&call)?;

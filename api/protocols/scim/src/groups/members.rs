@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use woad_http::ScimType;
 use woad_identity::access::WriteAccess;
 use woad_identity::group::{self, MembershipError};
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::user::Provenance;
 use woad_identity::{GroupId, UserId};
 use woad_scim_resources::filter::{Filter, IndexLookup, index_lookups};
@@ -21,7 +21,7 @@ use woad_scim_resources::schema::{GROUPS, USERS};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
 use crate::input;
-use crate::patch::{PatchOpKind, PatchOperation, PatchError, PatchTarget};
+use crate::patch::{PatchError, PatchOpKind, PatchOperation, PatchTarget};
 
 /// One change to a group's members.
 #[derive(Clone, Debug)]
@@ -51,7 +51,10 @@ pub(super) fn parse_ids(values: &[Value]) -> Result<BTreeSet<UserId>, ScimApiErr
     let mut out = BTreeSet::new();
     for value in values {
         if value.get("type").and_then(Value::as_str).is_some_and(|kind| !kind.eq_ignore_ascii_case(USERS.name)) {
-            return Err(ScimApiError::bad_request(ScimType::InvalidValue, "members must be users; to create a subgroup, set its parentGroup"));
+            return Err(ScimApiError::bad_request(
+                ScimType::InvalidValue,
+                "members must be users; to create a subgroup, set its parentGroup",
+            ));
         }
         let id = value.get("value").and_then(Value::as_str).unwrap_or_default();
         out.insert(UserId::parse(id).map_err(|_| invalid_id_error("members"))?);
@@ -81,7 +84,9 @@ impl MemberChange {
             // Some clients list the members to remove in `value`, not in a filter.
             (PatchOpKind::Remove, None) => Ok(Self::Remove(parse_limited_ids(&named(value)?)?)),
             (PatchOpKind::Remove, Some(filter)) => Ok(Self::RemoveMatching(filter)),
-            (PatchOpKind::Add | PatchOpKind::Replace, Some(_)) => Err(PatchError::Mutability(place.attribute.name).into()),
+            (PatchOpKind::Add | PatchOpKind::Replace, Some(_)) => {
+                Err(PatchError::Mutability(place.attribute.name).into())
+            }
         }
     }
 }
@@ -112,7 +117,8 @@ impl<'c> MembershipWriter<'c> {
                 self.remove_members(tx, &users)
             }
             MemberChange::Replace(users) => {
-                let old: BTreeSet<UserId> = self.write_access.read_access(tx).member_ids(self.group)?.into_iter().collect();
+                let old: BTreeSet<UserId> =
+                    self.write_access.read_access(tx).member_ids(self.group)?.into_iter().collect();
                 let removed: Vec<UserId> = old.difference(users).copied().collect();
                 let added: Vec<UserId> = users.difference(&old).copied().collect();
                 if removed.len() + added.len() > MAX_MEMBER_CHANGES {
@@ -137,8 +143,12 @@ impl<'c> MembershipWriter<'c> {
             let is_member = || Ok::<_, AbortError>(named.is_none() || access.membership(user, self.group)?.is_some());
             // Names are first read without guards: a transaction cannot guard the names of all members of a large
             // group.
-            let may_match = filter.matches(&self.member_resource(EvaluatedTx::new(tx).before(), user, uses_display_name)?);
-            if may_match && (!uses_display_name || filter.matches(&self.member_resource(tx, user, true)?)) && is_member()? {
+            let may_match =
+                filter.matches(&self.member_resource(EvaluatedTx::new(tx).before(), user, uses_display_name)?);
+            if may_match
+                && (!uses_display_name || filter.matches(&self.member_resource(tx, user, true)?))
+                && is_member()?
+            {
                 out.push(user);
             }
         }
@@ -146,7 +156,12 @@ impl<'c> MembershipWriter<'c> {
     }
 
     /// Builds the representation of a member against which a filter is evaluated.
-    fn member_resource(&self, read: &impl Read, user: UserId, with_name: bool) -> Result<Map<String, Value>, AbortError> {
+    fn member_resource(
+        &self,
+        read: &impl Read,
+        user: UserId,
+        with_name: bool,
+    ) -> Result<Map<String, Value>, AbortError> {
         let id = user.to_string();
         let url = location(&self.call.base_url, &USERS, &id);
         let parts = [("value", id), ("$ref", url), ("type", USERS.name.to_owned())];
@@ -169,9 +184,8 @@ impl<'c> MembershipWriter<'c> {
         for user in users {
             let result = match &source {
                 Some(source) => source.set_member(tx, self.group, *user, true)?,
-                None => {
-                    group::add_member(tx, realm, *user, self.group, None, provenance, caller)?.map(|result| result.map(drop))
-                }
+                None => group::add_member(tx, realm, *user, self.group, None, provenance, caller)?
+                    .map(|result| result.map(drop)),
             };
             if matches!(result, TxDecision::Commit(Ok(()))) {
                 self.count_change()?;

@@ -12,7 +12,7 @@ use super::fields::{self, GroupFields};
 use super::members::{self, MemberChange};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
-use crate::resource::{respond_updated, resolve_projection};
+use crate::resource::{resolve_projection, respond_updated};
 
 pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
     let id = super::group_id_from_path(&call)?;

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::{TestResponse, GROUP, PATCH, ScimResponse, USER, Fixture};
+use crate::testing::{Fixture, GROUP, PATCH, ScimResponse, TestResponse, USER};
 
 #[tokio::test]
 async fn invalid_users_are_rejected() {
@@ -166,7 +166,9 @@ async fn error_identifies_the_attribute_or_path() {
 #[tokio::test]
 async fn undeclared_attributes_are_ignored_and_counted() {
     let fixture = Fixture::new();
-    let created = fixture.create_user("alice", json!({ "ims": [{ "value": "al" }], "x509Certificates": [], "title": "Dr" })).await;
+    let created = fixture
+        .create_user("alice", json!({ "ims": [{ "value": "al" }], "x509Certificates": [], "title": "Dr" }))
+        .await;
     assert_eq!((created.status, &created.json()["title"]), (201, &json!("Dr")), "{}", created.text);
     let path = format!("/Users/{}", created.id());
     let changed = fixture.patch(&path, json!({ "op": "replace", "value": { "shoeSize": 45, "title": "Prof" } })).await;

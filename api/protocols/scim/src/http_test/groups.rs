@@ -1,6 +1,6 @@
 use serde_json::{Value, json};
 
-use crate::testing::{GROUP, INDIGO_GROUP, ScimResponse, Fixture};
+use crate::testing::{Fixture, GROUP, INDIGO_GROUP, ScimResponse};
 
 fn with_parent(id: &str) -> Value {
     json!({ "schemas": [GROUP, INDIGO_GROUP], INDIGO_GROUP: { "parentGroup": { "value": id } } })

@@ -1,6 +1,6 @@
 use serde_json::{Value, json};
 
-use crate::testing::{TestResponse, SEARCH, ScimResponse, Fixture};
+use crate::testing::{Fixture, SEARCH, ScimResponse, TestResponse};
 
 fn resource_names(response: &TestResponse) -> Vec<String> {
     let body = response.json();

@@ -1,6 +1,6 @@
 use serde_json::{Value, json};
 
-use crate::testing::{INDIGO_USER, PATCH, ScimResponse, USER, Fixture, vo};
+use crate::testing::{Fixture, INDIGO_USER, PATCH, ScimResponse, USER, vo};
 
 #[tokio::test]
 async fn user_is_created_read_updated_and_deleted() {
@@ -33,7 +33,8 @@ async fn user_is_created_read_updated_and_deleted() {
     let path = format!("/Users/{id}");
     let read = fixture.get(&path).await;
     assert_eq!((read.status, read.json()), (200, body));
-    let again = fixture.call_with_headers("GET", &path, &[("if-none-match", created.header("etag"))], &Value::Null).await;
+    let again =
+        fixture.call_with_headers("GET", &path, &[("if-none-match", created.header("etag"))], &Value::Null).await;
     assert_eq!((again.status, again.text.as_str(), again.header("etag")), (304, "", created.header("etag")));
 
     let put =
@@ -65,7 +66,11 @@ async fn suspended_user_stays_suspended_when_put_omits_active() {
 async fn password_is_set_and_never_returned() {
     let fixture = Fixture::new();
     let created = fixture.create_user("alice", json!({ "password": "tea-pot at 5" })).await;
-    assert!(created.status == 201 && !created.text.contains("tea-pot") && !created.text.contains("password"), "{}", created.text);
+    assert!(
+        created.status == 201 && !created.text.contains("tea-pot") && !created.text.contains("password"),
+        "{}",
+        created.text
+    );
     let path = format!("/Users/{}", created.id());
     assert!(!fixture.get(&format!("{path}?attributes=password")).await.text.contains("password"));
     for bad in ["password", "short", "Alice1!!"] {
@@ -138,8 +143,10 @@ async fn no_update_is_lost() {
     };
     let headers = [("if-match", etag.as_str())];
     let (one, other) = (body("one"), body("other"));
-    let (one, other) =
-        tokio::join!(fixture.call_with_headers("PATCH", &path, &headers, &one), fixture.call_with_headers("PATCH", &path, &headers, &other));
+    let (one, other) = tokio::join!(
+        fixture.call_with_headers("PATCH", &path, &headers, &one),
+        fixture.call_with_headers("PATCH", &path, &headers, &other)
+    );
     let mut statuses = [one.status, other.status];
     statuses.sort_unstable();
     assert_eq!(statuses, [200, 412]);
@@ -174,7 +181,8 @@ async fn membership_change_updates_user_and_group_etags() {
     let user = fixture.create_user("alice", json!({})).await;
     let group = fixture.create_group("a", json!({})).await;
     let path = format!("/Groups/{}", group.id());
-    let joined = fixture.patch(&path, json!({ "op": "add", "path": "members", "value": [{ "value": user.id() }] })).await;
+    let joined =
+        fixture.patch(&path, json!({ "op": "add", "path": "members", "value": [{ "value": user.id() }] })).await;
     assert_eq!(joined.status, 200, "{}", joined.text);
     assert_ne!(joined.header("etag"), group.header("etag"));
     let now = fixture.get(&format!("/Users/{}", user.id())).await;
@@ -199,7 +207,10 @@ async fn repeated_create_with_idempotency_key_creates_one_user() {
     assert_eq!(one.id(), other.id());
     let changed = json!({ "schemas": [USER], "userName": "bob" });
     assert_eq!(fixture.call_with_headers("POST", "/Users", &headers, &changed).await.error().0, 422);
-    assert_eq!(fixture.call_with_headers("POST", "/Users", &[("idempotency-key", "a b")], &changed).await.error().0, 400);
+    assert_eq!(
+        fixture.call_with_headers("POST", "/Users", &[("idempotency-key", "a b")], &changed).await.error().0,
+        400
+    );
 }
 
 /// A client that sends the record back does not thereby verify an unverified email address.

@@ -111,7 +111,10 @@ fn invalid_attributes_are_rejected_by_name() {
         (user_with(&format!("{USER}:userName"), &json!("b")), InputError::Duplicate("userName".into())),
         (json!({ "schemas": [USER], "userName": null }), InputError::Missing("userName".into())),
         (user_with("emails.value", &json!("x")), InputError::UnexpectedPath("emails.value".into())),
-        (user_with("emails[primary eq true].value", &json!("x")), InputError::UnexpectedPath("emails[primary eq true].value".into())),
+        (
+            user_with("emails[primary eq true].value", &json!("x")),
+            InputError::UnexpectedPath("emails[primary eq true].value".into()),
+        ),
         (user_with("name", &json!("Alice")), InputError::WrongType("name".into(), "an object")),
         (user_with("name", &json!({ "givenName": 7 })), InputError::WrongType("name.givenName".into(), "text")),
         (user_with("active", &json!("yes")), InputError::WrongType("active".into(), "true or false")),

@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value, json};
 use woad_scim_resources::limits::{MAX_ATTRIBUTES, MAX_FILTER_BYTES, MAX_OPERATIONS};
-use woad_scim_resources::schema::{Attribute, GROUPS, AttributeType, Mutability, ResourceType, Returned, USERS};
+use woad_scim_resources::schema::{Attribute, AttributeType, GROUPS, Mutability, ResourceType, Returned, USERS};
 
 /// Whether a schema describes a request or a response.
 #[derive(Clone, Copy, PartialEq)]
@@ -79,7 +79,10 @@ fn property_schemas(attributes: impl Iterator<Item = &'static Attribute>, direct
         Direction::Request => attribute.mutability != Mutability::ReadOnly,
         Direction::Response => attribute.returned != Returned::Never,
     };
-    attributes.filter(is_included).map(|attribute| (attribute.name.to_owned(), property_schema(attribute, direction))).collect()
+    attributes
+        .filter(is_included)
+        .map(|attribute| (attribute.name.to_owned(), property_schema(attribute, direction)))
+        .collect()
 }
 
 fn property_schema(attribute: &'static Attribute, direction: Direction) -> Value {

@@ -71,7 +71,8 @@ impl OperationBuilder {
                 fields.insert("content".into(), json!({ media: { "schema": body } }));
             }
             if let (false, Some(fields)) = (headers.is_empty(), response.as_object_mut()) {
-                let header_ref = |name: &&str| ((*name).to_owned(), json!({ "$ref": format!("#/components/headers/{name}") }));
+                let header_ref =
+                    |name: &&str| ((*name).to_owned(), json!({ "$ref": format!("#/components/headers/{name}") }));
                 fields.insert("headers".into(), Value::Object(headers.iter().map(header_ref).collect()));
             }
             responses.insert(status.to_string(), response);
@@ -103,13 +104,15 @@ impl OperationBuilder {
 
 /// Builds the document's `paths` object.
 pub(super) fn paths() -> Value {
-    let document = |id, summary, schema| OperationBuilder::new(id, summary).public().with_response(200, Some(schema), &[]).build();
+    let document =
+        |id, summary, schema| OperationBuilder::new(id, summary).public().with_response(200, Some(schema), &[]).build();
     let single_document = |id, summary| {
         let operation = OperationBuilder::new(id, summary).public().with_parameters(&["id"]);
         operation.with_response(200, Some("Document"), &[]).build()
     };
-    let search =
-        |id, summary, list| OperationBuilder::new(id, summary).with_body("SearchRequest").with_response(200, Some(list), &[]).build();
+    let search = |id, summary, list| {
+        OperationBuilder::new(id, summary).with_body("SearchRequest").with_response(200, Some(list), &[]).build()
+    };
     json!({
         "/scim/v2/ServiceProviderConfig": { "get": document("getConfig", "Get the service provider configuration", "Document") },
         "/scim/v2/Schemas": { "get": document("listSchemas", "List schemas", "DocumentList") },

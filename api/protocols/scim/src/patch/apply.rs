@@ -6,10 +6,10 @@ use woad_scim_resources::schema::{Attribute, AttributeType};
 
 use super::PatchError;
 use super::operation::{PatchOpKind, PatchOperation, PatchTarget};
-use crate::normalize::{self, is_blank};
 use crate::ignored::IgnoredAttributes;
 use crate::input::{self, InputError};
 use crate::limits::MAX_VALUES;
+use crate::normalize::{self, is_blank};
 
 /// Applies the operations in order. After an error the resource must not be used.
 ///
@@ -24,7 +24,12 @@ fn apply_one(operation: PatchOperation, resource: &mut Map<String, Value>) -> Re
     target.slot.with_container(resource, |fields| apply_to_fields(change, &target, value, fields))
 }
 
-fn apply_to_fields(change: PatchOpKind, target: &PatchTarget, value: Value, fields: &mut Map<String, Value>) -> Result<(), PatchError> {
+fn apply_to_fields(
+    change: PatchOpKind,
+    target: &PatchTarget,
+    value: Value,
+    fields: &mut Map<String, Value>,
+) -> Result<(), PatchError> {
     let attribute = target.slot.attribute;
     let old = fields.remove(attribute.name);
     let new = if attribute.multi_valued {
@@ -43,7 +48,12 @@ fn apply_to_fields(change: PatchOpKind, target: &PatchTarget, value: Value, fiel
     Ok(())
 }
 
-fn apply_to_single_valued(change: PatchOpKind, target: &PatchTarget, value: Value, old: Option<Value>) -> Result<Option<Value>, PatchError> {
+fn apply_to_single_valued(
+    change: PatchOpKind,
+    target: &PatchTarget,
+    value: Value,
+    old: Option<Value>,
+) -> Result<Option<Value>, PatchError> {
     let attribute = target.slot.attribute;
     let AttributeType::Complex(_) = attribute.kind else {
         return match change {
@@ -68,7 +78,11 @@ fn apply_to_single_valued(change: PatchOpKind, target: &PatchTarget, value: Valu
 }
 
 /// Replaces existing sub-attributes with the given ones; `null` removes a sub-attribute.
-fn merge_sub_attributes(fields: &mut Map<String, Value>, attribute: &'static Attribute, value: Value) -> Result<(), PatchError> {
+fn merge_sub_attributes(
+    fields: &mut Map<String, Value>,
+    attribute: &'static Attribute,
+    value: Value,
+) -> Result<(), PatchError> {
     if let Value::Object(given) = &value {
         for name in given.iter().filter(|(_, value)| value.is_null()).map(|(name, _)| name) {
             let name = attribute.sub_attribute(name).map_or(name.as_str(), |sub| sub.name);
@@ -87,7 +101,12 @@ fn set_sub_attribute(fields: &mut Map<String, Value>, sub: &'static Attribute, v
     Ok(())
 }
 
-fn apply_to_multi_valued(change: PatchOpKind, target: &PatchTarget, value: Value, old: Vec<Value>) -> Result<Vec<Value>, PatchError> {
+fn apply_to_multi_valued(
+    change: PatchOpKind,
+    target: &PatchTarget,
+    value: Value,
+    old: Vec<Value>,
+) -> Result<Vec<Value>, PatchError> {
     let attribute = target.slot.attribute;
     if target.filter.is_none() && target.sub.is_none() {
         return apply_to_all_values(change, attribute, value, old);
@@ -219,7 +238,9 @@ fn parse_partial_values(attribute: &'static Attribute, value: Value) -> Result<V
 /// Returns whether `value` has every sub-attribute given in `partial`. An empty object matches nothing.
 fn matches_partial(attribute: &Attribute, partial: &Value, value: &Value) -> bool {
     match partial {
-        Value::Object(parts) => !parts.is_empty() && parts.keys().all(|name| has_same_sub_attribute(attribute, name, partial, value)),
+        Value::Object(parts) => {
+            !parts.is_empty() && parts.keys().all(|name| has_same_sub_attribute(attribute, name, partial, value))
+        }
         partial => partial == value,
     }
 }
@@ -240,7 +261,9 @@ fn is_duplicate(attribute: &Attribute, new: &Value, old: &Value) -> bool {
 fn has_same_sub_attribute(attribute: &Attribute, name: &str, one: &Value, other: &Value) -> bool {
     match (one.get(name), other.get(name)) {
         (Some(Value::String(one)), Some(Value::String(other))) => {
-            one == other || attribute.sub_attribute(name).is_some_and(|sub| !sub.case_exact) && fold_case(one) == fold_case(other)
+            one == other
+                || attribute.sub_attribute(name).is_some_and(|sub| !sub.case_exact)
+                    && fold_case(one) == fold_case(other)
         }
         (Some(Value::Bool(false)), None) => true,
         (one, other) => one == other,

@@ -3,14 +3,14 @@
 use serde_json::{Map, Value};
 use woad_scim_resources::filter::{Filter, parse_value_path};
 use woad_scim_resources::limits::{MAX_OPERATIONS, MAX_PATH_BYTES};
-use woad_scim_resources::path::{self, ResolvedPath, PathError, AttributeSlot, truncate};
+use woad_scim_resources::path::{self, AttributeSlot, PathError, ResolvedPath, truncate};
 use woad_scim_resources::schema::{Attribute, Mutability, ResourceType, Schema};
 
 use super::PatchError;
 use super::operation::{PatchOpKind, PatchOperation, PatchTarget};
-use crate::normalize;
 use crate::ignored::IgnoredAttributes;
 use crate::input::InputError;
+use crate::normalize;
 
 const PATCH_OP_SCHEMA: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
 
@@ -94,7 +94,12 @@ impl PatchParser<'_> {
 
     /// Adds an operation for each attribute in `value`, whether in the core schema or under a schema's URN. Copies of
     /// the resource's own `id`, `meta` and `schemas` have no effect.
-    fn parse_without_path(&mut self, change: PatchOpKind, value: Value, parent_schema: Option<&'static Schema>) -> Result<(), PatchError> {
+    fn parse_without_path(
+        &mut self,
+        change: PatchOpKind,
+        value: Value,
+        parent_schema: Option<&'static Schema>,
+    ) -> Result<(), PatchError> {
         let Value::Object(fields) = value else {
             let label = parent_schema.map_or("value", |schema| schema.id);
             return Err(InputError::WrongType(label.to_owned(), "an object").into());
@@ -151,7 +156,8 @@ impl PatchParser<'_> {
         if named_sub.is_some() || !slot.attribute.multi_valued || slot.attribute.sub_attributes().is_empty() {
             return Err(malformed());
         }
-        let filter = Filter::resolve_value_filter(&filter, self.kind, slot.attribute).map_err(PatchError::InvalidFilter)?;
+        let filter =
+            Filter::resolve_value_filter(&filter, self.kind, slot.attribute).map_err(PatchError::InvalidFilter)?;
         let sub = match sub.as_deref().map(|sub| slot.attribute.sub_attribute(sub)) {
             Some(None) => {
                 self.ignored.add(text);
@@ -176,7 +182,8 @@ impl PatchParser<'_> {
     fn push(&mut self, change: PatchOpKind, target: PatchTarget, value: Value) -> Result<(), PatchError> {
         let attribute = target.slot.attribute;
         let subject = target.sub.unwrap_or(attribute);
-        let is_immutable = |candidate: &Attribute| candidate.is_read_only() || candidate.mutability == Mutability::Immutable;
+        let is_immutable =
+            |candidate: &Attribute| candidate.is_read_only() || candidate.mutability == Mutability::Immutable;
         if attribute.is_read_only() || target.slot.is_core("schemas") || target.sub.is_some_and(is_immutable) {
             return Err(PatchError::Mutability(subject.name));
         }

@@ -244,7 +244,10 @@ fn invalid_operations_are_rejected() {
         (json!("add"), PatchError::InvalidOperations),
         (json!({ "op": "remove" }), PatchError::MissingPath),
         (json!({ "op": "remove", "value": { "nickName": "x" } }), PatchError::MissingPath),
-        (json!({ "op": "add", "path": "emails[type eq", "value": "x" }), PatchError::InvalidPath("emails[type eq".into())),
+        (
+            json!({ "op": "add", "path": "emails[type eq", "value": "x" }),
+            PatchError::InvalidPath("emails[type eq".into()),
+        ),
         (json!({ "op": "add", "path": "", "value": "x" }), PatchError::InvalidPath(String::new())),
         (json!({ "op": "add", "path": 7, "value": "x" }), PatchError::InvalidPath("7".into())),
         (
@@ -259,7 +262,10 @@ fn invalid_operations_are_rejected() {
             json!({ "op": "add", "path": "emails[primary eq \"x\"]", "value": {} }),
             PatchError::InvalidFilter(FilterError::WrongType("primary")),
         ),
-        (json!({ "op": "add", "value": "x" }), PatchError::InvalidValue(InputError::WrongType("value".into(), "an object"))),
+        (
+            json!({ "op": "add", "value": "x" }),
+            PatchError::InvalidValue(InputError::WrongType("value".into(), "an object")),
+        ),
         (json!({ "op": "add" }), PatchError::MissingValue("an operation without path")),
         (json!({ "op": "add", "path": "nickName" }), PatchError::MissingValue("nickName")),
         (json!({ "op": "add", "path": "nickName", "value": null }), PatchError::MissingValue("nickName")),

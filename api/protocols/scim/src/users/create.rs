@@ -12,7 +12,7 @@ use super::password::PasswordChange;
 use super::{UserAccess, fields};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
-use crate::resource::{respond_created, resolve_projection};
+use crate::resource::{resolve_projection, respond_created};
 
 pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
     let projection = resolve_projection(&call, &USERS)?;
@@ -21,8 +21,11 @@ pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Respons
     // Exclude the password, which could otherwise be guessed from the stored digest.
     let key = call.idempotency_key(resource.clone())?;
     let id = UserId::from_random(services.random()?);
-    let new_user =
-        NewUser { id, fields: fields::to_patch(UserAccess::Provisioning(id), &resource), provenance: Provenance::Provisioning };
+    let new_user = NewUser {
+        id,
+        fields: fields::to_patch(UserAccess::Provisioning(id), &resource),
+        provenance: Provenance::Provisioning,
+    };
     let password = PasswordChange::from_attribute(&services, &call, Permission::Provision, password).await?;
     let creation = call.create(&services, Permission::Provision, key.as_ref(), id.0, |tx, _| {
         let realm = call.load_realm(tx)?;

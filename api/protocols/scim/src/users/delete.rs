@@ -10,9 +10,9 @@ use woad_scim_resources::purge;
 
 use super::UserAccess;
 use super::update::{effective_caller, load_for_update};
-use crate::response;
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
+use crate::response;
 
 pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
     let access = super::access_from_path(&call)?;

@@ -1,7 +1,9 @@
 //! Converts a validated SCIM resource into the fields of a user record.
 
 use serde_json::{Map, Value};
-use woad_identity::user::{PostalAddress, Email, EnterpriseAttributes, NameParts, Phone, Photo, ExternalRole, UserPatch};
+use woad_identity::user::{
+    Email, EnterpriseAttributes, ExternalRole, NameParts, Phone, Photo, PostalAddress, UserPatch,
+};
 use woad_scim_resources::schema::{ENTERPRISE_USER, INDIGO_USER};
 
 use super::UserAccess;

@@ -1,12 +1,12 @@
 //! The `/Users` endpoints: one file per operation, with shared code in this module.
 
-mod update;
 mod create;
 mod delete;
 mod fields;
 mod password;
 mod patch;
 mod replace;
+mod update;
 
 pub(crate) use create::handle as create;
 pub(crate) use delete::{delete, handle as delete_one};

@@ -4,9 +4,9 @@ use raft_store_core::{Freshness, StoredRecord, Tx};
 use serde_json::Value;
 use woad_http::{ScimType, Services};
 use woad_identity::access::Permission;
-use woad_identity::password::{self, RemovePasswordError, PasswordHash, check_policy};
+use woad_identity::password::{self, PasswordHash, RemovePasswordError, check_policy};
 use woad_identity::realm::Realms;
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::user::Users;
 use woad_identity::{Caller, DomainError};
 use zeroize::Zeroizing;
@@ -63,7 +63,11 @@ impl PasswordChange {
     }
 
     /// Checks the password against the realm's password policy for this user.
-    pub(super) fn check_policy(&self, realm: &StoredRecord<Realms>, user: &StoredRecord<Users>) -> Result<(), ScimApiError> {
+    pub(super) fn check_policy(
+        &self,
+        realm: &StoredRecord<Realms>,
+        user: &StoredRecord<Users>,
+    ) -> Result<(), ScimApiError> {
         match self {
             Self::Set { plain, .. } => Ok(check_policy(&realm.row, &user.row, plain).map_err(DomainError::from)?),
             Self::Keep | Self::Remove => Ok(()),
@@ -71,7 +75,12 @@ impl PasswordChange {
     }
 
     /// Sets or removes the password.
-    pub(super) fn write(&self, tx: &mut Tx<'_>, user: &StoredRecord<Users>, caller: &Caller) -> Result<(), HandlerError<ScimApiError>> {
+    pub(super) fn write(
+        &self,
+        tx: &mut Tx<'_>,
+        user: &StoredRecord<Users>,
+        caller: &Caller,
+    ) -> Result<(), HandlerError<ScimApiError>> {
         let (realm, id) = (&user.key.0, user.key.1);
         match self {
             Self::Keep => Ok(()),

@@ -6,13 +6,13 @@ use woad_http::Services;
 use woad_scim_resources::render::user_fields;
 use woad_scim_resources::schema::USERS;
 
-use super::update::{load_for_update, write_user};
 use super::password::PasswordChange;
+use super::update::{load_for_update, write_user};
 use super::{UserAccess, fields};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
-use crate::resource::{respond_updated, resolve_projection};
-use crate::patch::{self, PatchOpKind, PatchOperation, PatchError};
+use crate::patch::{self, PatchError, PatchOpKind, PatchOperation};
+use crate::resource::{resolve_projection, respond_updated};
 
 pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
     let access = super::access_from_path(&call)?;
@@ -32,7 +32,9 @@ pub(crate) async fn patch(services: &Services, call: &ScimCall, access: UserAcce
     }
     let (password_operations, operations): (Vec<_>, Vec<_>) =
         operations.into_iter().partition(|operation| operation.target.slot.is_core("password"));
-    let password = PasswordChange::from_attribute(services, call, access.permission(), last_password_value(password_operations)).await?;
+    let password =
+        PasswordChange::from_attribute(services, call, access.permission(), last_password_value(password_operations))
+            .await?;
     let committed = call.transact(services, |tx| {
         let (write_access, stored) = load_for_update(tx, call, access, &conditions)?;
         let mut resource = user_fields(&stored.row)?;

@@ -5,12 +5,12 @@ use axum::response::Response;
 use woad_http::Services;
 use woad_scim_resources::schema::USERS;
 
-use super::update::{load_for_update, write_user};
 use super::password::PasswordChange;
+use super::update::{load_for_update, write_user};
 use super::{UserAccess, fields};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
-use crate::resource::{respond_updated, resolve_projection};
+use crate::resource::{resolve_projection, respond_updated};
 
 pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
     let access = super::access_from_path(&call)?;
@@ -18,7 +18,11 @@ pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Respons
 }
 
 /// Replaces a user. When users replace their own record, the attributes that they may not change keep their values.
-pub(crate) async fn replace(services: &Services, call: &ScimCall, access: UserAccess) -> Result<Response, ScimApiError> {
+pub(crate) async fn replace(
+    services: &Services,
+    call: &ScimCall,
+    access: UserAccess,
+) -> Result<Response, ScimApiError> {
     let conditions = call.conditions()?;
     let projection = resolve_projection(call, &USERS)?;
     let mut resource = call.parse_resource(services, &USERS, access.permission()).await?;

@@ -3,15 +3,15 @@
 use raft_store_core::{AbortError, StoredRecord, Tx};
 use woad_identity::Caller;
 use woad_identity::access::WriteAccess;
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::text::fold;
 use woad_identity::user::{self, Email, Provenance, User, UserPatch, Users};
 
 use super::UserAccess;
 use super::password::PasswordChange;
 use crate::call::ScimCall;
-use crate::etag::Preconditions;
 use crate::error::ScimApiError;
+use crate::etag::Preconditions;
 
 /// Loads the user, provided that the caller may change the record and the `If-Match` and `If-None-Match` conditions
 /// hold.

@@ -4,7 +4,8 @@ use http::StatusCode;
 use raft_store_core::{AbortError, Freshness, StoredRecord, View};
 use woad_http::form::parse_pairs;
 use woad_http::{
-    TokenLocation, BearerCall, Form, IncomingRequest, Problem, Rejection, RequestContext, RouteRequirement, RequirementKind, Services, ErrorFormat,
+    BearerCall, ErrorFormat, Form, IncomingRequest, Problem, Rejection, RequestContext, RequirementKind,
+    RouteRequirement, Services, TokenLocation,
 };
 use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::voms::{self, Vos};
@@ -31,7 +32,8 @@ impl VoCall {
         let BearerCall { mut incoming, realm, .. } = call;
         let parameters = incoming.path_parameters().await.map_err(JsonApiError::Rejected)?;
         let query = incoming.query().map_err(JsonApiError::from)?;
-        let sent = parse_pairs(incoming.parts.uri.query().unwrap_or_default().as_bytes()).map_err(JsonApiError::from)?;
+        let sent =
+            parse_pairs(incoming.parts.uri.query().unwrap_or_default().as_bytes()).map_err(JsonApiError::from)?;
         let parameter_names = sent.into_iter().map(|(name, _)| name).collect();
         let vo = parameters.into_iter().next().unwrap_or_default();
         Ok(Self { caller, realm: realm.key, vo, query, parameter_names, context: incoming.context })
@@ -41,9 +43,10 @@ impl VoCall {
     /// response could be about a different user.
     pub(super) fn query(&self, allowed: &[&str]) -> Result<&Form, JsonApiError> {
         match self.parameter_names.iter().find(|name| !allowed.contains(&name.as_str())) {
-            Some(name) => {
-                Err(JsonApiError::bad_request(format!("Unknown parameter {name:?}; expected one of {}", allowed.join(", "))))
-            }
+            Some(name) => Err(JsonApiError::bad_request(format!(
+                "Unknown parameter {name:?}; expected one of {}",
+                allowed.join(", ")
+            ))),
             None => Ok(&self.query),
         }
     }
@@ -52,14 +55,19 @@ impl VoCall {
     pub(super) async fn read<A: Send>(
         &self,
         services: &Services,
-        read: impl Fn(&View<'_>, ReadAccess<'_, View<'_>>, &StoredRecord<Vos>) -> Result<Result<A, Problem>, AbortError> + Send + Sync,
+        read: impl Fn(&View<'_>, ReadAccess<'_, View<'_>>, &StoredRecord<Vos>) -> Result<Result<A, Problem>, AbortError>
+        + Send
+        + Sync,
     ) -> Result<A, JsonApiError> {
         // VO names are all lower case, so the name in the path can be matched case-insensitively.
         let name = VoName::parse(&self.vo.to_ascii_lowercase()).ok();
         let load = |view: &View<'_>| {
             let read_access = access::authorize_read(view, &self.realm, &self.caller, Permission::ReadVos)?;
             let vo = name.as_ref().map(|name| voms::get(view, &self.realm, name)).transpose()?.flatten();
-            vo.map_or_else(|| Ok(Err(not_found("This realm has no such VO", "no-such-vo"))), |vo| read(view, read_access, &vo))
+            vo.map_or_else(
+                || Ok(Err(not_found("This realm has no such VO", "no-such-vo"))),
+                |vo| read(view, read_access, &vo),
+            )
         };
         Ok(services.store.view(&self.context.store_request(), Freshness::Linearizable, load).await?.value?)
     }

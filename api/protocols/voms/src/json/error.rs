@@ -4,7 +4,7 @@ use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use raft_store_core::StoreError;
 use woad_http::form::FormError;
-use woad_http::{BearerError, Problem, HttpRequestError, ErrorFormat};
+use woad_http::{BearerError, ErrorFormat, HttpRequestError, Problem};
 
 /// The reason that a request to the JSON routes failed.
 #[derive(Debug)]

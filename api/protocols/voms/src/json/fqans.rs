@@ -5,7 +5,7 @@ use http::StatusCode;
 use serde::Serialize;
 use woad_http::{Form, Problem, Services};
 use woad_identity::user::DistinguishedName;
-use woad_identity::voms::{self, FqanRequest, GroupExplanation, FqanKind, VomsDenial};
+use woad_identity::voms::{self, FqanKind, FqanRequest, GroupExplanation, VomsDenial};
 
 use super::call::{VoCall, not_found};
 use super::error::JsonApiError;
@@ -53,7 +53,8 @@ fn to_view(explanation: GroupExplanation, short: bool) -> Option<FqanView> {
 /// Returns the FQANs of the user whose certificate has the given `subject` and, optionally, `issuer`.
 pub(super) async fn list_fqans(services: Services, call: VoCall) -> Result<Json<ListFqansResponse>, JsonApiError> {
     let query = call.query(&["subject", "issuer"])?;
-    let subject = parse_dn_parameter(query, "subject")?.ok_or_else(|| JsonApiError::bad_request("subject: this parameter is required"))?;
+    let subject = parse_dn_parameter(query, "subject")?
+        .ok_or_else(|| JsonApiError::bad_request("subject: this parameter is required"))?;
     let issuer = parse_dn_parameter(query, "issuer")?.map(|issuer| issuer.normalised());
     let holder = call.read(&services, |view, read_access, vo| {
         let mut certificates = read_access.certificates_by_subject(&subject)?;

@@ -6,7 +6,7 @@ use woad_identity::UserId;
 use woad_identity::client::ClientPatch;
 use woad_test_realm::{TestResponse, call};
 
-use crate::testing::{ALICE, ALICE_SUBJECT, CA_NAME, BEN, Fixture};
+use crate::testing::{ALICE, ALICE_SUBJECT, BEN, CA_NAME, Fixture};
 
 fn percent_encode(text: &str) -> String {
     percent_encoding::utf8_percent_encode(text, percent_encoding::NON_ALPHANUMERIC).to_string()
@@ -128,7 +128,11 @@ async fn routes_require_permission_to_read_users_or_certificates() {
         assert_eq!(response.status, status, "{scopes}: {}", response.text);
         if status == 403 {
             assert!(response.header("www-authenticate").contains("scope=\"voms:read\""));
-            assert_eq!(problem_kind(&fixture.get(scopes, "/voms/none/members", &[]).await).0, 403, "VOs are not told either");
+            assert_eq!(
+                problem_kind(&fixture.get(scopes, "/voms/none/members", &[]).await).0,
+                403,
+                "VOs are not told either"
+            );
         }
     }
 }

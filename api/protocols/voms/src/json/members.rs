@@ -34,13 +34,13 @@ pub(super) struct ListMembersResponse {
 /// Lists the members of the group or role `fqan`, which defaults to the whole VO. `count` and `after` select the page.
 pub(super) async fn list_members(services: Services, call: VoCall) -> Result<Json<ListMembersResponse>, JsonApiError> {
     let query = call.query(&["fqan", "count", "after"])?;
-    let fqan = query
-        .get("fqan")
-        .map(Fqan::parse)
-        .transpose()
-        .map_err(|error| Problem::new(StatusCode::BAD_REQUEST, format!("fqan: {error}")).with_kind("invalid-fqan"))?;
+    let fqan =
+        query.get("fqan").map(Fqan::parse).transpose().map_err(|error| {
+            Problem::new(StatusCode::BAD_REQUEST, format!("fqan: {error}")).with_kind("invalid-fqan")
+        })?;
     let after = query.get("after").map(UserId::parse).transpose();
-    let after = after.map_err(|_| JsonApiError::bad_request("after: must be the `next` value of a previous response"))?;
+    let after =
+        after.map_err(|_| JsonApiError::bad_request("after: must be the `next` value of a previous response"))?;
     let count = query.get("count").map_or(Some(MAX_PAGE_SIZE), |count| count.parse().ok());
     let count = count.filter(|count| (1..=MAX_PAGE_SIZE).contains(count));
     let count = count.ok_or_else(|| JsonApiError::bad_request(format!("count: must be 1 to {MAX_PAGE_SIZE}")))?;
@@ -49,6 +49,7 @@ pub(super) async fn list_members(services: Services, call: VoCall) -> Result<Jso
         Ok(page.map_err(|_| not_found("The VO has no such group or role", "no-such-group")))
     });
     let page = page.await?;
-    let members = page.members.into_iter().map(|member| MemberView { user: member.user.to_string(), subjects: member.subjects });
+    let members =
+        page.members.into_iter().map(|member| MemberView { user: member.user.to_string(), subjects: member.subjects });
     Ok(Json(ListMembersResponse { members: members.collect(), next: page.next.map(|next| next.to_string()) }))
 }

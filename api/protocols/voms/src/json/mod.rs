@@ -12,7 +12,7 @@ mod members;
 #[cfg(test)]
 mod json_test;
 
-use woad_http::{Route, Routes, Services, ErrorFormat};
+use woad_http::{ErrorFormat, Route, Routes, Services};
 
 /// Every route, with what it requires.
 #[must_use]

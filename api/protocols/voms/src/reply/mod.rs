@@ -19,7 +19,10 @@ pub fn render_certificate(dialect: Dialect, vo: &str, der: &[u8], warnings: &[Vo
     let Dialect::Xml { base64: alphabet, warnings: with_warnings } = dialect else {
         let warning = |one: &VomsWarning| format!("<warning>WARNING: {} : {one}</warning>", escape_xml(vo));
         let warnings: String = warnings.iter().map(warning).collect();
-        return render_http("200 OK", &format!("{XML_PROLOG}<voms><ac>{}</ac>{warnings}</voms>", encode_base64(der, Base64Alphabet::Standard)));
+        return render_http(
+            "200 OK",
+            &format!("{XML_PROLOG}<voms><ac>{}</ac>{warnings}</voms>", encode_base64(der, Base64Alphabet::Standard)),
+        );
     };
     let item = |one: &VomsWarning| render_item(one.number(), &format!("{vo}: {one}"));
     let items: String = warnings.iter().filter(|_| with_warnings).map(item).collect();

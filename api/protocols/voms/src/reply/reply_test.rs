@@ -50,7 +50,8 @@ fn legacy_responses_match_the_c_server() {
         assert_eq!(String::from_utf8(ours).unwrap(), sample, "{name}");
     }
     let listed = sample("legacy_list_N");
-    let fqans = String::from_utf8(decode_base64(between(&listed, "<bitstr>", "</bitstr>"), Base64Alphabet::Standard)).unwrap();
+    let fqans =
+        String::from_utf8(decode_base64(between(&listed, "<bitstr>", "</bitstr>"), Base64Alphabet::Standard)).unwrap();
     let fqans: Vec<String> = fqans.lines().map(str::to_owned).collect();
     assert_eq!(fqans.len(), 5);
     assert_eq!(String::from_utf8(render_fqan_list(Base64Alphabet::Standard, &fqans)).unwrap(), listed);

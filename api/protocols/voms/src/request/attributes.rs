@@ -1,6 +1,6 @@
 //! The parameters of an attribute certificate request.
 
-use woad_identity::voms::{FqanRequest, Fqan};
+use woad_identity::voms::{Fqan, FqanRequest};
 
 use super::limits;
 use crate::Dialect;

@@ -32,7 +32,8 @@ impl RequestHead {
             let mut found = request.headers.iter().filter(|header| header.name.eq_ignore_ascii_case(name));
             found.next().map(|header| String::from_utf8_lossy(header.value).trim().to_owned())
         };
-        let mut dialect = if header("user-agent").as_deref() == Some(CPP_USER_AGENT) { Dialect::RestForCpp } else { Dialect::Rest };
+        let mut dialect =
+            if header("user-agent").as_deref() == Some(CPP_USER_AGENT) { Dialect::RestForCpp } else { Dialect::Rest };
         let reject = |dialect, message: &str| RequestParseError::bad_request(dialect, message);
         if let Err(error) = parsed {
             return Err(reject(dialect, &format!("the request is not HTTP: {error}")));

@@ -2,14 +2,14 @@
 
 mod attributes;
 mod head;
-mod parser;
+mod legacy;
 pub mod limits;
 mod members;
-mod legacy;
+mod parser;
 
 pub use self::attributes::AttributeRequest;
-pub use self::parser::RequestParser;
 pub use self::members::ListMembersRequest;
+pub use self::parser::RequestParser;
 use crate::{Dialect, VomsError, reply};
 
 /// A parsed request.

@@ -1,7 +1,7 @@
 //! Parses a request incrementally as its bytes arrive.
 
 use super::head::RequestHead;
-use super::{AttributeRequest, RequestParseError, VomsRequest, limits, members, legacy};
+use super::{AttributeRequest, RequestParseError, VomsRequest, legacy, limits, members};
 use crate::Dialect;
 
 const XML_END: &[u8] = b"</voms";
@@ -60,7 +60,9 @@ impl RequestParser {
             self.stage = ParserState::Body(head);
         }
         match &self.stage {
-            ParserState::Body(head) => self.bytes.get(..head.content_length).map(|body| parse_http_request(head, body)).transpose(),
+            ParserState::Body(head) => {
+                self.bytes.get(..head.content_length).map(|body| parse_http_request(head, body)).transpose()
+            }
             ParserState::Xml => self.try_parse_xml(),
             ParserState::Start | ParserState::Http => Ok(None),
         }
@@ -122,7 +124,11 @@ impl RequestParser {
             _ => None,
         });
         self.scanned = self.bytes.len();
-        if end.unwrap_or(self.scanned) > limits::MAX_HEAD_BYTES { Err(too_long(Dialect::Rest, limits::MAX_HEAD_BYTES)) } else { Ok(end) }
+        if end.unwrap_or(self.scanned) > limits::MAX_HEAD_BYTES {
+            Err(too_long(Dialect::Rest, limits::MAX_HEAD_BYTES))
+        } else {
+            Ok(end)
+        }
     }
 
     /// Parses the XML document once its closing tag has arrived.
@@ -140,9 +146,12 @@ impl RequestParser {
         let end = last.iter().take(MAX_WHITESPACE).position(|byte| *byte == b'>').map(|index| tag + index + 1);
         match end {
             None if last.len() < MAX_WHITESPACE => Ok(None),
-            None => Err(RequestParseError::bad_request(legacy::DEFAULT_DIALECT, "the last tag of the XML does not end")),
+            None => {
+                Err(RequestParseError::bad_request(legacy::DEFAULT_DIALECT, "the last tag of the XML does not end"))
+            }
             Some(end) if end > limits::MAX_XML_BYTES => Err(too_long(legacy::DEFAULT_DIALECT, limits::MAX_XML_BYTES)),
-            Some(end) => legacy::parse(self.bytes.get(..end).unwrap_or_default()).map(|params| Some(VomsRequest::Attributes(params))),
+            Some(end) => legacy::parse(self.bytes.get(..end).unwrap_or_default())
+                .map(|params| Some(VomsRequest::Attributes(params))),
         }
     }
 }

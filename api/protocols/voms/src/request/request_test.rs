@@ -48,22 +48,41 @@ fn http_get(target: &str) -> Vec<u8> {
 
 #[test]
 fn requests_of_real_clients_are_parsed() {
-    let build_request =
-        |fqans: &[&str], lifetime, dialect| AttributeRequest { requested: fqan_request(fqans, false, &[]), lifetime, ..AttributeRequest::empty(dialect) };
+    let build_request = |fqans: &[&str], lifetime, dialect| AttributeRequest {
+        requested: fqan_request(fqans, false, &[]),
+        lifetime,
+        ..AttributeRequest::empty(dialect)
+    };
     let day = Some(43_200);
     let years = Some(473_040_000);
     for (name, expected) in [
-        ("rest_request_cpp_client.bin", build_request(&["/test.vo/production/Role=production"], day, Dialect::RestForCpp)),
+        (
+            "rest_request_cpp_client.bin",
+            build_request(&["/test.vo/production/Role=production"], day, Dialect::RestForCpp),
+        ),
         ("rest_request_java_client.bin", build_request(&["/test.vo"], day, Dialect::Rest)),
         ("rest_request_arcproxy.bin", build_request(&[], day, Dialect::Rest)),
         ("legacy_cserver_groups_short.request.xml", build_request(&["/test.vo"], years, XML)),
-        ("legacy_cserver_role_long.request.xml", build_request(&["/test.vo/production:production", "/test.vo"], years, XML)),
+        (
+            "legacy_cserver_role_long.request.xml",
+            build_request(&["/test.vo/production:production", "/test.vo"], years, XML),
+        ),
         ("legacy_shortened.request.xml", build_request(&["/test.vo"], Some(700_000_000), XML)),
         (
             "legacy_bad_order_warning.request.xml",
-            AttributeRequest { requested: fqan_request(&["/test.vo"], false, &["/test.vo/production:production"]), ..build_request(&[], day, XML) },
+            AttributeRequest {
+                requested: fqan_request(&["/test.vo"], false, &["/test.vo/production:production"]),
+                ..build_request(&[], day, XML)
+            },
         ),
-        ("legacy_list_N.request.xml", AttributeRequest { list_only: true, requested: fqan_request(&[], true, &[]), ..build_request(&[], day, XML) }),
+        (
+            "legacy_list_N.request.xml",
+            AttributeRequest {
+                list_only: true,
+                requested: fqan_request(&[], true, &[]),
+                ..build_request(&[], day, XML)
+            },
+        ),
         (
             "legacy_no_base64_flag.request.xml",
             build_request(&["/test.vo"], day, Dialect::Xml { base64: Base64Alphabet::Voms, warnings: true }),
@@ -71,7 +90,11 @@ fn requests_of_real_clients_are_parsed() {
     ] {
         let bytes = sample(name);
         for chunk_size in [1, 7, bytes.len()] {
-            assert_eq!(parse_in_chunks(&bytes, chunk_size), Ok(VomsRequest::Attributes(expected.clone())), "{name} by {chunk_size}");
+            assert_eq!(
+                parse_in_chunks(&bytes, chunk_size),
+                Ok(VomsRequest::Attributes(expected.clone())),
+                "{name} by {chunk_size}"
+            );
         }
     }
 }
@@ -83,7 +106,11 @@ fn arc_uses_the_legacy_protocol_without_a_version() {
     let dialect = Dialect::Xml { base64: Base64Alphabet::Voms, warnings: false };
     assert_eq!(
         parse_attribute_request(request),
-        AttributeRequest { requested: fqan_request(&["/Role=pilot"], false, &[]), lifetime: Some(43_200), ..AttributeRequest::empty(dialect) }
+        AttributeRequest {
+            requested: fqan_request(&["/Role=pilot"], false, &[]),
+            lifetime: Some(43_200),
+            ..AttributeRequest::empty(dialect)
+        }
     );
 }
 
@@ -92,7 +119,10 @@ fn parameters_are_parsed_in_every_spelling() {
     for (query, expected) in [
         ("", AttributeRequest::empty(Dialect::Rest)),
         ("?principal=x&unknown", AttributeRequest::empty(Dialect::Rest)),
-        ("?fqans=ALL", AttributeRequest { requested: fqan_request(&[], true, &[]), ..AttributeRequest::empty(Dialect::Rest) }),
+        (
+            "?fqans=ALL",
+            AttributeRequest { requested: fqan_request(&[], true, &[]), ..AttributeRequest::empty(Dialect::Rest) },
+        ),
         (
             "?fqans=/lab,,/lab/a/Role=x/Capability=NULL&fqans=%2Flab%2Fb",
             AttributeRequest {
@@ -110,7 +140,11 @@ fn parameters_are_parsed_in_every_spelling() {
         ),
     ] {
         assert_eq!(parse_attribute_request(&http_get(&format!("/generate-ac{query}"))), expected, "{query}");
-        assert_eq!(parse_attribute_request(&http_get(&format!("https://voms.lab.example:15000/generate-ac{query}"))), expected, "{query}");
+        assert_eq!(
+            parse_attribute_request(&http_get(&format!("https://voms.lab.example:15000/generate-ac{query}"))),
+            expected,
+            "{query}"
+        );
     }
     for (lifetime, seconds) in [
         ("600", Some(600)),
@@ -122,7 +156,11 @@ fn parameters_are_parsed_in_every_spelling() {
         ("+5", None),
         ("", None),
     ] {
-        assert_eq!(parse_attribute_request(&http_get(&format!("/generate-ac?lifetime={lifetime}"))).lifetime, seconds, "{lifetime}");
+        assert_eq!(
+            parse_attribute_request(&http_get(&format!("/generate-ac?lifetime={lifetime}"))).lifetime,
+            seconds,
+            "{lifetime}"
+        );
     }
 }
 

@@ -5,4 +5,4 @@ mod resolver;
 
 pub use registration::{FederationRegistrationError, register_automatically, register_explicitly};
 
-pub(crate) use resolver::{TrustChainResolver, EntityRequirements};
+pub(crate) use resolver::{EntityRequirements, TrustChainResolver};

@@ -9,14 +9,16 @@ use serde_json::{Value, json};
 use woad_http::services::RandomError;
 use woad_http::{RequestContext, Services};
 use woad_identity::client::ClientSecret;
-use woad_identity::client::registration::{FederationMember, RegisteredClient, RegistrationError, is_chain_due, register_member};
+use woad_identity::client::registration::{
+    FederationMember, RegisteredClient, RegistrationError, is_chain_due, register_member,
+};
 use woad_identity::openid_federation::{TrustAnchor, is_entity_id};
 use woad_identity::realm::Realms;
 use woad_identity::{Caller, ClientId};
-use woad_identity_sources::federation::{RELYING_PARTY_ENTITY_TYPE, EntityStatement};
+use woad_identity_sources::federation::{EntityStatement, RELYING_PARTY_ENTITY_TYPE};
 use woad_outgoing::RequestPurpose;
 
-use super::resolver::{ResolvedEntity, TrustChainResolver, EntityRequirements};
+use super::resolver::{EntityRequirements, ResolvedEntity, TrustChainResolver};
 
 /// The reason that an entity could not be registered as a client.
 #[derive(Debug, thiserror::Error)]
@@ -48,11 +50,16 @@ async fn resolve_and_register(
     (id, now): (&ClientId, u64),
     request: Option<(EntityStatement, String)>,
 ) -> Result<(ResolvedEntity, RegisteredClient, ClientSecret), FederationRegistrationError> {
-    let outgoing =
-        services.outgoing.as_deref().ok_or_else(|| FederationRegistrationError::InvalidTrustChain("outgoing requests are disabled on this node".to_owned()))?;
+    let outgoing = services.outgoing.as_deref().ok_or_else(|| {
+        FederationRegistrationError::InvalidTrustChain("outgoing requests are disabled on this node".to_owned())
+    })?;
     let (anchors, (configuration, request)) =
         (TrustAnchor::parse_all(&realm.row.federation_anchors).unwrap_or_default(), request.unzip());
-    let requirements = EntityRequirements { anchors: &anchors, entity_type: RELYING_PARTY_ENTITY_TYPE, trust_marks: &realm.row.federation_required_marks };
+    let requirements = EntityRequirements {
+        anchors: &anchors,
+        entity_type: RELYING_PARTY_ENTITY_TYPE,
+        trust_marks: &realm.row.federation_required_marks,
+    };
     let resolved = TrustChainResolver::new(outgoing, RequestPurpose::ClientKeys, "", now)
         .resolve(id.as_str(), configuration, requirements)
         .await
@@ -64,13 +71,23 @@ async fn resolve_and_register(
         .and_then(Value::as_array)
         .is_some_and(|all| !all.contains(&registration_type.into()))
     {
-        return Err(FederationRegistrationError::InvalidTrustChain(format!("the entity's client_registration_types do not include {registration_type}")));
+        return Err(FederationRegistrationError::InvalidTrustChain(format!(
+            "the entity's client_registration_types do not include {registration_type}"
+        )));
     }
     let metadata = serde_json::from_value(resolved.metadata.clone().into());
-    let metadata =
-        metadata.map_err(|_| FederationRegistrationError::InvalidTrustChain("a parameter of the entity's metadata has the wrong type".to_owned()))?;
-    let member =
-        FederationMember { id: id.clone(), metadata, anchor: resolved.chain.anchor().to_owned(), expires_at: resolved.expires_at, request_id: request };
+    let metadata = metadata.map_err(|_| {
+        FederationRegistrationError::InvalidTrustChain(
+            "a parameter of the entity's metadata has the wrong type".to_owned(),
+        )
+    })?;
+    let member = FederationMember {
+        id: id.clone(),
+        metadata,
+        anchor: resolved.chain.anchor().to_owned(),
+        expires_at: resolved.expires_at,
+        request_id: request,
+    };
     let (secret, caller) =
         (ClientSecret::from_random(&services.random()?), Caller::anonymous(context.client_ip(), context.id.as_ref()));
     let request = context.store_request();
@@ -79,7 +96,11 @@ async fn resolve_and_register(
     Ok((resolved, registered, secret))
 }
 
-async fn register_if_due(services: &Services, (context, realm): RealmContext<'_>, id: &ClientId) -> Result<bool, FederationRegistrationError> {
+async fn register_if_due(
+    services: &Services,
+    (context, realm): RealmContext<'_>,
+    id: &ClientId,
+) -> Result<bool, FederationRegistrationError> {
     let request = context.store_request();
     let lookup =
         services.store.view(&request, Freshness::Local, |view| Ok((is_chain_due(view, &realm.key, id)?, view.now())));
@@ -106,18 +127,30 @@ pub async fn register_automatically(services: &Services, realm_context: RealmCon
 ///
 /// # Errors
 /// See [`FederationRegistrationError`].
-pub async fn register_explicitly(services: &Services, (context, realm): RealmContext<'_>, statement: &str) -> Result<Value, FederationRegistrationError> {
-    let now = services.store.view(&context.store_request(), Freshness::Local, |view| Ok(view.now().seconds())).await?.value;
-    let (configuration, issuer) = (EntityStatement::parse_configuration(statement, now).map_err(FederationRegistrationError::InvalidRequest)?, &realm.row.issuer);
+pub async fn register_explicitly(
+    services: &Services,
+    (context, realm): RealmContext<'_>,
+    statement: &str,
+) -> Result<Value, FederationRegistrationError> {
+    let now =
+        services.store.view(&context.store_request(), Freshness::Local, |view| Ok(view.now().seconds())).await?.value;
+    let (configuration, issuer) = (
+        EntityStatement::parse_configuration(statement, now).map_err(FederationRegistrationError::InvalidRequest)?,
+        &realm.row.issuer,
+    );
     if !configuration.is_request_to(issuer, now) {
-        return Err(FederationRegistrationError::InvalidRequest(format!("the request must have {issuer} as its aud, and an iat within the last hour")));
+        return Err(FederationRegistrationError::InvalidRequest(format!(
+            "the request must have {issuer} as its aud, and an iat within the last hour"
+        )));
     }
-    let id = ClientId::parse(configuration.subject())
-        .map_err(|_| FederationRegistrationError::InvalidRequest("the entity ID is too long for a client ID".to_owned()))?;
+    let id = ClientId::parse(configuration.subject()).map_err(|_| {
+        FederationRegistrationError::InvalidRequest("the entity ID is too long for a client ID".to_owned())
+    })?;
     // Exclude the signature, because each ECDSA signature has two valid forms.
-    let name =
-        BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, statement.rsplit_once('.').unwrap_or_default().0.trim().as_bytes()));
-    let (resolved, registered, secret) = resolve_and_register(services, (context, realm), (&id, now), Some((configuration, name))).await?;
+    let name = BASE64_URL_SAFE_NO_PAD
+        .encode(digest(&SHA256, statement.rsplit_once('.').unwrap_or_default().0.trim().as_bytes()));
+    let (resolved, registered, secret) =
+        resolve_and_register(services, (context, realm), (&id, now), Some((configuration, name))).await?;
     let (client, mut metadata) = (&registered.client, resolved.metadata);
     let expires_at = client.trust_chain_ends_ms.unwrap_or_default() / 1000;
     let assigned = [
@@ -128,7 +161,8 @@ pub async fn register_explicitly(services: &Services, (context, realm): RealmCon
     ];
     let secret_claims = [("client_secret", json!(secret.reveal())), ("client_secret_expires_at", json!(expires_at))];
     metadata.extend(
-        assigned.into_iter()
+        assigned
+            .into_iter()
             .chain(secret_claims.into_iter().filter(|_| registered.with_secret))
             .map(|(name, value)| (name.to_owned(), value)),
     );

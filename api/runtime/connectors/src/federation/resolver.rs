@@ -9,8 +9,8 @@ use http::header::ACCEPT;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
 use woad_identity::openid_federation::TrustAnchor;
 use woad_identity::text::to_single_line;
-use woad_identity_sources::federation::{TrustChain, JsonObject, EntityStatement, configuration_url};
-use woad_outgoing::{OutgoingRequest, OutgoingClient, RequestPurpose, TlsOverrides};
+use woad_identity_sources::federation::{EntityStatement, JsonObject, TrustChain, configuration_url};
+use woad_outgoing::{OutgoingClient, OutgoingRequest, RequestPurpose, TlsOverrides};
 
 /// The maximum number of documents fetched for one entity, including those for its trust marks.
 const MAX_DOCUMENTS: usize = 32;
@@ -85,9 +85,18 @@ impl<'a> TrustChainResolver<'a> {
         let headers =
             HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/entity-statement+jwt, */*;q=0.5"))]);
         let trust = TlsOverrides { certificates: self.certificates, identity: "" };
-        let call = OutgoingRequest { method: Method::GET, url, headers, body: Bytes::new(), max_response_bytes: MAX_DOCUMENT_BYTES, trust };
+        let call = OutgoingRequest {
+            method: Method::GET,
+            url,
+            headers,
+            body: Bytes::new(),
+            max_response_bytes: MAX_DOCUMENT_BYTES,
+            trust,
+        };
         let result = match self.outgoing.request(self.purpose, call).await {
-            Ok(response) if response.status == StatusCode::OK => Ok(String::from_utf8_lossy(&response.body).into_owned()),
+            Ok(response) if response.status == StatusCode::OK => {
+                Ok(String::from_utf8_lossy(&response.body).into_owned())
+            }
             Ok(response) => Err(format!("{url} responded with {}", response.status)),
             // More detail would tell untrusted parties which hosts this node can reach.
             Err(error) => {
@@ -101,7 +110,11 @@ impl<'a> TrustChainResolver<'a> {
 
     async fn fetch_configuration(&mut self, id: &str) -> Result<EntityStatement, String> {
         let statement = EntityStatement::parse_configuration(&self.fetch(&configuration_url(id)).await?, self.now)?;
-        if statement.subject() == id { Ok(statement) } else { Err(format!("the entity configuration of {id} has the subject {}", statement.subject())) }
+        if statement.subject() == id {
+            Ok(statement)
+        } else {
+            Err(format!("the entity configuration of {id} has the subject {}", statement.subject()))
+        }
     }
 
     /// Extends a path by one superior. Returns the chain if it has reached a trust anchor.
@@ -112,16 +125,25 @@ impl<'a> TrustChainResolver<'a> {
         anchors: &[TrustAnchor],
     ) -> Result<Option<TrustChain>, String> {
         let configuration = self.fetch_configuration(&superior).await?;
-        let url = configuration.fetch_url(statements.last().map_or(search.configuration.subject(), EntityStatement::issuer));
+        let url =
+            configuration.fetch_url(statements.last().map_or(search.configuration.subject(), EntityStatement::issuer));
         let url = url.ok_or_else(|| format!("{superior} has no federation_fetch_endpoint"))?;
         statements.push(EntityStatement::parse(&self.fetch(&url).await?, self.now)?);
         if statements.len() <= MAX_INTERMEDIATES {
             let is_new = |id: &&str| *id != superior && statements.iter().all(|below| below.subject() != *id);
             let capacity = MAX_PATHS.saturating_sub(search.tried + search.paths.len());
-            search.paths.extend(configuration.authority_hints().filter(is_new).take(capacity).map(|id| (statements.clone(), id.to_owned())));
+            search.paths.extend(
+                configuration
+                    .authority_hints()
+                    .filter(is_new)
+                    .take(capacity)
+                    .map(|id| (statements.clone(), id.to_owned())),
+            );
         }
         let anchor = anchors.iter().find(|anchor| anchor.id == superior);
-        anchor.map(|anchor| TrustChain::verify(search.configuration.clone(), statements, (configuration, anchor))).transpose()
+        anchor
+            .map(|anchor| TrustChain::verify(search.configuration.clone(), statements, (configuration, anchor)))
+            .transpose()
     }
 
     async fn next_chain(&mut self, search: &mut ChainSearch, anchors: &[TrustAnchor]) -> Option<TrustChain> {
@@ -153,12 +175,17 @@ impl<'a> TrustChainResolver<'a> {
         None
     }
 
-    async fn check_requirements(&mut self, chain: TrustChain, requirements: EntityRequirements<'_>) -> Result<ResolvedEntity, String> {
+    async fn check_requirements(
+        &mut self,
+        chain: TrustChain,
+        requirements: EntityRequirements<'_>,
+    ) -> Result<ResolvedEntity, String> {
         let (metadata, mut expires_at) = (chain.resolve_metadata(requirements.entity_type)?, chain.expires_at());
         for kind in requirements.trust_marks.split_whitespace() {
             let mark_expiry = self.find_trust_mark_expiry(&chain, kind, requirements.anchors).await;
-            expires_at = expires_at
-                .min(mark_expiry.ok_or_else(|| format!("the entity has no trust mark {kind} that is valid under {}", chain.anchor()))?);
+            expires_at = expires_at.min(mark_expiry.ok_or_else(|| {
+                format!("the entity has no trust mark {kind} that is valid under {}", chain.anchor())
+            })?);
         }
         Ok(ResolvedEntity { chain, metadata, expires_at })
     }
@@ -172,7 +199,11 @@ impl<'a> TrustChainResolver<'a> {
         requirements: EntityRequirements<'_>,
     ) -> Result<ResolvedEntity, String> {
         let resolution = async {
-            let mut search = ChainSearch::new(if let Some(configuration) = configuration { configuration } else { self.fetch_configuration(id).await? });
+            let mut search = ChainSearch::new(if let Some(configuration) = configuration {
+                configuration
+            } else {
+                self.fetch_configuration(id).await?
+            });
             while let Some(chain) = self.next_chain(&mut search, requirements.anchors).await {
                 match self.check_requirements(chain, requirements).await {
                     Ok(resolved) => return Ok(resolved),

@@ -12,8 +12,8 @@ use woad_identity_sources::setting;
 use woad_outgoing::{FetchError, TlsOverrides};
 
 use super::entry::{LdapEntry, malformed_response};
-use crate::error::ConnectorError;
 use crate::connector::SourceConnector;
+use crate::error::ConnectorError;
 
 /// The ports allowed for directories on the public internet: those of LDAP and of Active Directory's global catalogue.
 const STANDARD_PORTS: [u16; 4] = [389, 636, 3268, 3269];
@@ -71,8 +71,9 @@ impl LdapConnection {
         let port = url.port().unwrap_or(if url.scheme() == "ldaps" { 636 } else { 389 });
         let stream = outgoing.connect(url.host_str().unwrap_or_default(), port, &STANDARD_PORTS).await?;
         let stream = stream.set_nodelay(true).and_then(|()| stream.into_std()).map_err(FetchError::from)?;
-        let tls =
-            outgoing.tls_config(TlsOverrides { certificates: connector.source().text(setting::CERTIFICATE), identity: "" }).await?;
+        let tls = outgoing
+            .tls_config(TlsOverrides { certificates: connector.source().text(setting::CERTIFICATE), identity: "" })
+            .await?;
         let settings =
             LdapConnSettings::new().set_starttls(true).set_config(tls).set_std_stream(StdStream::Tcp(stream));
         let (connection, ldap) = with_timeout(LdapConnAsync::from_url_with_settings(settings, &url)).await?;
@@ -92,11 +93,17 @@ impl LdapConnection {
     }
 
     /// Returns whether this is the entry's password, by binding on a separate connection to the same server.
-    pub(super) async fn verify_password(&self, connector: &SourceConnector, dn: &str, password: &str) -> Result<bool, ConnectorError> {
+    pub(super) async fn verify_password(
+        &self,
+        connector: &SourceConnector,
+        dn: &str,
+        password: &str,
+    ) -> Result<bool, ConnectorError> {
         if dn.is_empty() || password.is_empty() {
             return Ok(false);
         }
-        let result = with_timeout(Self::connect_unbound(connector, &self.server).await?.ldap.simple_bind(dn, password)).await?;
+        let result =
+            with_timeout(Self::connect_unbound(connector, &self.server).await?.ldap.simple_bind(dn, password)).await?;
         match result.rc {
             0 => Ok(true),
             // Servers also return these codes for locked and disabled accounts.
@@ -134,7 +141,10 @@ impl LdapConnection {
             return Err(result_error("a search", &result));
         }
         Ok((
-            entries.into_iter().map(|entry| LdapEntry::parse(entry.0).ok_or_else(malformed_response)).collect::<Result<_, _>>()?,
+            entries
+                .into_iter()
+                .map(|entry| LdapEntry::parse(entry.0).ok_or_else(malformed_response))
+                .collect::<Result<_, _>>()?,
             result.ctrls,
         ))
     }
@@ -146,9 +156,9 @@ impl LdapConnection {
             let attributes = [format!("{name};range={next}-*")];
             let (parts, _) = self.search((&entry.dn, Scope::Base), "(objectClass=*)", &attributes).await?;
             let part = parts.into_iter().next().filter(|part| part.has(&name));
-            entry.extend(
-                part.ok_or_else(|| ConnectorError::BadResponse(format!("the values of {name} from index {next} onwards are missing")))?,
-            );
+            entry.extend(part.ok_or_else(|| {
+                ConnectorError::BadResponse(format!("the values of {name} from index {next} onwards are missing"))
+            })?);
         }
         Err(ConnectorError::BadResponse("an attribute has too many ranges of values".to_owned()))
     }
@@ -165,13 +175,20 @@ pub(crate) struct PagedSearch<'a> {
 }
 
 impl<'a> PagedSearch<'a> {
-    pub(crate) fn new(connector: &SourceConnector, (base, filter): (&'a str, &'a str), attributes: &'a [String]) -> Self {
+    pub(crate) fn new(
+        connector: &SourceConnector,
+        (base, filter): (&'a str, &'a str),
+        attributes: &'a [String],
+    ) -> Self {
         let size = i32::try_from(connector.source().number(setting::PAGE_SIZE)).unwrap_or(i32::MAX);
         Self { base, filter, attributes, size, cookie: Some(Vec::new()) }
     }
 
     /// Returns the next page, or `None` once the last page has completed successfully.
-    pub(crate) async fn next_page(&mut self, connection: &mut LdapConnection) -> Result<Option<Vec<LdapEntry>>, ConnectorError> {
+    pub(crate) async fn next_page(
+        &mut self,
+        connection: &mut LdapConnection,
+    ) -> Result<Option<Vec<LdapEntry>>, ConnectorError> {
         let Some(cookie) = self.cookie.take() else { return Ok(None) };
         connection.ldap.with_controls(PagedResults { size: self.size, cookie });
         let (mut entries, controls) =

@@ -99,7 +99,10 @@ impl LdapEntry {
     pub(super) fn is_disabled(&self, now_ms: u64) -> bool {
         let flags = self.first("userAccountControl").and_then(|flags| flags.parse::<i64>().ok());
         // In units of 100 ns; zero means that the account never expires.
-        let expires = self.first("accountExpires").and_then(|expires| expires.parse::<u64>().ok()).filter(|expires| *expires != 0);
+        let expires = self
+            .first("accountExpires")
+            .and_then(|expires| expires.parse::<u64>().ok())
+            .filter(|expires| *expires != 0);
         flags.is_some_and(|flags| flags & ACCOUNT_DISABLED_FLAG != 0)
             || expires.is_some_and(|expires| expires / 10_000 <= now_ms + WINDOWS_EPOCH_MS)
     }

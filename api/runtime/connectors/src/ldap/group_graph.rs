@@ -7,9 +7,9 @@ use woad_identity_sources::{SourceConfig, setting};
 
 use super::connection::{LdapConnection, PagedSearch};
 use super::entry::{LdapEntry, SID, split_dn};
-use super::lookup::{member_value, group_base, lists_members_by_uid};
-use crate::error::ConnectorError;
+use super::lookup::{group_base, lists_members_by_uid, member_value};
 use crate::connector::SourceConnector;
+use crate::error::ConnectorError;
 
 /// A hash that identifies a member, so that a membership takes 24 bytes however long the names are.
 type MemberKey = [u8; 16];
@@ -41,7 +41,10 @@ fn member_key(source: &SourceConfig, listed: &str) -> MemberKey {
 
 impl GroupGraph {
     /// Loads all groups from the directory.
-    pub(crate) async fn load(connector: &SourceConnector, connection: &mut LdapConnection) -> Result<Self, ConnectorError> {
+    pub(crate) async fn load(
+        connector: &SourceConnector,
+        connection: &mut LdapConnection,
+    ) -> Result<Self, ConnectorError> {
         let (source, mut graph) = (connector.source(), Self::default());
         let filter = source.text(setting::GROUP_FILTER);
         if filter.is_empty() || !connector.mapping.is_authoritative() {
@@ -82,7 +85,8 @@ impl GroupGraph {
         level.extend(user.primary_group().map(|sid| hash_key(SID, &sid)));
         let mut visited = BTreeSet::new();
         for _ in 0..=source.number(setting::NESTING) {
-            let parents = level.iter().flat_map(|member| self.direct_groups(*member)).filter(|index| visited.insert(*index));
+            let parents =
+                level.iter().flat_map(|member| self.direct_groups(*member)).filter(|index| visited.insert(*index));
             level = parents.filter_map(|index| Some(self.groups.get(index)?.1)).collect();
         }
         visited.into_iter().filter_map(|index| self.groups.get(index)?.0.clone()).collect()

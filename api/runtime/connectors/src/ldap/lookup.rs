@@ -7,15 +7,15 @@ use std::time::Duration;
 use tokio::time::timeout;
 use woad_identity::text::fold;
 use woad_identity::user::SourceLink;
-use woad_identity_sources::{SourceKind, SourceAttributes, SourceConfig, setting};
+use woad_identity_sources::{SourceAttributes, SourceConfig, SourceKind, setting};
 use zeroize::Zeroizing;
 
 use super::connection::{LdapConnection, PagedSearch};
 use super::entry::{LdapEntry, SID, split_dn};
-use super::filter::{and_any, equality, decoded_equality};
-use super::{run_isolated, connect};
-use crate::error::ConnectorError;
+use super::filter::{and_any, decoded_equality, equality};
+use super::{connect, run_isolated};
 use crate::connector::SourceConnector;
+use crate::error::ConnectorError;
 
 /// The timeout of a whole lookup, including the wait for a connection.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(10);
@@ -77,14 +77,23 @@ pub(super) fn member_value<'a>(source: &SourceConfig, entry: &'a LdapEntry) -> &
 
 /// Converts an entry into source attributes, combining the groups that a search found with those that the entry itself
 /// names.
-pub(crate) fn to_source_attributes(source: &SourceConfig, entry: LdapEntry, mut groups: Vec<String>, now_ms: u64) -> SourceAttributes {
+pub(crate) fn to_source_attributes(
+    source: &SourceConfig,
+    entry: LdapEntry,
+    mut groups: Vec<String>,
+    now_ms: u64,
+) -> SourceAttributes {
     let name = |dn: &String| Some(split_dn(dn).first()?.split_once('=')?.1.to_owned());
     groups.extend(entry.values(source.text(setting::GROUPS_FROM)).iter().filter_map(name));
     let disabled = source.is_on(setting::ACTIVE_DIRECTORY) && entry.is_disabled(now_ms);
     SourceAttributes { id: None, claims: entry.into_claims(), groups: Some(groups), disabled }
 }
 
-async fn find_entry(connector: &SourceConnector, connection: &mut LdapConnection, key: &LookupKey) -> Result<Option<LdapEntry>, ConnectorError> {
+async fn find_entry(
+    connector: &SourceConnector,
+    connection: &mut LdapConnection,
+    key: &LookupKey,
+) -> Result<Option<LdapEntry>, ConnectorError> {
     let source = connector.source();
     let logins = || source.items(setting::LOGIN_ATTRIBUTES);
     let alternatives: Vec<String> = match key {
@@ -92,8 +101,9 @@ async fn find_entry(connector: &SourceConnector, connection: &mut LdapConnection
         LookupKey::ExternalId(id) => vec![decoded_equality(source.text(setting::ID_FROM), id)],
     };
     let (filter, attributes) = (and_any(source.text(setting::FILTER), alternatives), user_attribute_names(connector));
-    let (mut found, _) =
-        PagedSearch::new(connector, (source.text(setting::BASE), &filter), &attributes).collect_at_least(connection, 2).await?;
+    let (mut found, _) = PagedSearch::new(connector, (source.text(setting::BASE), &filter), &attributes)
+        .collect_at_least(connection, 2)
+        .await?;
     if let LookupKey::Login(login) = key {
         // Servers ignore spaces and other differences, and each such spelling would get its own count of wrong
         // passwords.
@@ -108,7 +118,11 @@ async fn find_entry(connector: &SourceConnector, connection: &mut LdapConnection
 }
 
 /// Returns the names of a user's groups, including the groups that those are nested in.
-async fn find_groups(connector: &SourceConnector, connection: &mut LdapConnection, user: &LdapEntry) -> Result<Vec<String>, ConnectorError> {
+async fn find_groups(
+    connector: &SourceConnector,
+    connection: &mut LdapConnection,
+    user: &LdapEntry,
+) -> Result<Vec<String>, ConnectorError> {
     let source = connector.source();
     let (filter, member) = (source.text(setting::GROUP_FILTER), source.text(setting::GROUP_MEMBER));
     if filter.is_empty() || !connector.mapping.is_authoritative() {
@@ -122,8 +136,9 @@ async fn find_groups(connector: &SourceConnector, connection: &mut LdapConnectio
         let mut parents = Vec::new();
         for chunk in level.chunks(GROUPS_PER_FILTER) {
             let filter = and_any(filter, chunk.iter().cloned());
-            let (groups, _) =
-                PagedSearch::new(connector, (group_base(source), &filter), &name).collect_at_least(connection, MAX_GROUPS).await?;
+            let (groups, _) = PagedSearch::new(connector, (group_base(source), &filter), &name)
+                .collect_at_least(connection, MAX_GROUPS)
+                .await?;
             for group in groups {
                 if found.insert(group.dn.clone(), group.first(&name[0]).map(str::to_owned)).is_none() {
                     parents.push(equality(member, &group.dn));
@@ -138,7 +153,12 @@ async fn find_groups(connector: &SourceConnector, connection: &mut LdapConnectio
     Ok(found.into_values().flatten().collect::<BTreeSet<_>>().into_iter().collect())
 }
 
-async fn look_up_inner(connector: &SourceConnector, key: &LookupKey, password: Option<&str>, now_ms: u64) -> Result<LookupOutcome, ConnectorError> {
+async fn look_up_inner(
+    connector: &SourceConnector,
+    key: &LookupKey,
+    password: Option<&str>,
+    now_ms: u64,
+) -> Result<LookupOutcome, ConnectorError> {
     let _place = connector.pool.permits.acquire().await;
     let mut connection = connect(connector).await?;
     let outcome = match (find_entry(connector, &mut connection, key).await?, password) {
@@ -163,6 +183,9 @@ pub(crate) async fn look_up_user(
     now_ms: u64,
 ) -> Result<LookupOutcome, ConnectorError> {
     let connector = Arc::clone(connector);
-    let work = run_isolated(async move { look_up_inner(&connector, &key, password.as_ref().map(|it| it.as_str()), now_ms).await });
+    let work =
+        run_isolated(
+            async move { look_up_inner(&connector, &key, password.as_ref().map(|it| it.as_str()), now_ms).await },
+        );
     timeout(LOOKUP_TIMEOUT, work).await.unwrap_or(Err(ConnectorError::Timeout))
 }

@@ -14,7 +14,9 @@ use tokio::task::JoinSet;
 pub(crate) use connection::{LdapConnection, PagedSearch};
 pub(crate) use filter::changed_since;
 pub(crate) use group_graph::GroupGraph;
-pub(crate) use lookup::{LookupOutcome, LookupKey, user_attribute_names, group_base, look_up_user, to_source_attributes};
+pub(crate) use lookup::{
+    LookupKey, LookupOutcome, group_base, look_up_user, to_source_attributes, user_attribute_names,
+};
 pub(crate) use pool::{ConnectionPool, connect};
 
 use crate::error::ConnectorError;

@@ -9,8 +9,8 @@ use tokio::time::timeout;
 use woad_identity_sources::setting;
 
 use super::connection::LdapConnection;
-use crate::error::ConnectorError;
 use crate::connector::SourceConnector;
+use crate::error::ConnectorError;
 
 /// How long a server may take to accept a connection before the next one is tried.
 const FAILOVER_TIMEOUT: Duration = Duration::from_millis(1500);
@@ -63,9 +63,12 @@ pub(crate) async fn connect(connector: &SourceConnector) -> Result<LdapConnectio
     let mut failure = ConnectorError::OutgoingDisabled;
     for (attempt, (index, server)) in later.iter().chain(earlier).enumerate() {
         let is_last = attempt + 1 == servers.len();
-        match timeout(if is_last { LAST_SERVER_TIMEOUT } else { FAILOVER_TIMEOUT }, connect_to_server(connector, server))
-            .await
-            .unwrap_or(Err(ConnectorError::Timeout))
+        match timeout(
+            if is_last { LAST_SERVER_TIMEOUT } else { FAILOVER_TIMEOUT },
+            connect_to_server(connector, server),
+        )
+        .await
+        .unwrap_or(Err(ConnectorError::Timeout))
         {
             Ok(connection) => {
                 connector.pool.preferred.store(*index, Ordering::Relaxed);

@@ -4,13 +4,14 @@ use raft_store_core::{Freshness, Read as _, View};
 use woad_identity::credential::PresentedCredential;
 use woad_identity::realm::Realm;
 use woad_identity_sources::provider::{
-    self, CallbackParams, UnlinkedIdentity, UpstreamLoginState, LoginDecision, UpstreamIdTokenError, UpstreamIdentity, CallbackError,
+    self, CallbackError, CallbackParams, LoginDecision, UnlinkedIdentity, UpstreamIdTokenError, UpstreamIdentity,
+    UpstreamLoginState,
 };
-use woad_identity_sources::{Claims, MappingError, AccountChange, SourceAttributes};
+use woad_identity_sources::{AccountChange, Claims, MappingError, SourceAttributes};
 
-use crate::error::ConnectorError;
 use crate::connector::SourceConnector;
 use crate::context::{SourceRequestContext, WriteMode};
+use crate::error::ConnectorError;
 
 /// The outcome for a user who has authenticated at the provider.
 pub enum UpstreamLoginOutcome {
@@ -71,15 +72,20 @@ pub(crate) async fn process_identity(
         }
     };
     let read = |view: &View<'_>| provider::decide_login(view, realm, source, (&user, account));
-    let mut decision = if is_linking { LoginDecision::NoAccount } else { source_context.view(Freshness::Linearizable, read).await? };
-    if decision == LoginDecision::LinkedAccount && !source_context.confirm_user(&source.realm, PresentedCredential::LinkedAccount(account)).await? {
+    let mut decision =
+        if is_linking { LoginDecision::NoAccount } else { source_context.view(Freshness::Linearizable, read).await? };
+    if decision == LoginDecision::LinkedAccount
+        && !source_context.confirm_user(&source.realm, PresentedCredential::LinkedAccount(account)).await?
+    {
         return Err(UpstreamLoginError::NotListed);
     }
     if decision == LoginDecision::Upsert {
         if !connector.enrich_from_endpoint(&mut user).await? {
             return Err(UpstreamLoginError::NotListed);
         }
-        if let AccountChange::LeftOut(why) = source_context.upsert_user(source, (&user, Some(account)), true, read_ms).await?.outcome {
+        if let AccountChange::LeftOut(why) =
+            source_context.upsert_user(source, (&user, Some(account)), true, read_ms).await?.outcome
+        {
             tracing::info!(realm = %source.realm, manager = %source.id, reason = %why, "no account was created at a first sign-in");
             decision = LoginDecision::NoAccount;
         } else if connector.mapping.is_groups_claim_missing(&attributes) {
@@ -110,7 +116,8 @@ pub async fn handle_callback(
         let now_ms = source_context.view(Freshness::Local, |view| Ok(view.now().0)).await?;
         let redirect_uri = provider::redirect_uri(realm, connector.source());
         let identity = connector.exchange_code(&metadata, login_state, (code, &redirect_uri), now_ms / 1000).await?;
-        let attributes = SourceAttributes { claims: Claims::from_json(&identity.claims), ..SourceAttributes::default() };
+        let attributes =
+            SourceAttributes { claims: Claims::from_json(&identity.claims), ..SourceAttributes::default() };
         process_identity(source_context, connector, realm, (identity, attributes, login_state.links), now_ms).await
     };
     connector.record_login(Box::pin(outcome).await)
@@ -118,7 +125,10 @@ pub async fn handle_callback(
 
 impl SourceConnector {
     /// Records the outcome of an upstream sign-in in the metrics.
-    pub(crate) fn record_login(&self, outcome: Result<UpstreamLoginOutcome, UpstreamLoginError>) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
+    pub(crate) fn record_login(
+        &self,
+        outcome: Result<UpstreamLoginOutcome, UpstreamLoginError>,
+    ) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
         match &outcome {
             Ok(_) => self.record_outcome("sign_in", "done"),
             Err(UpstreamLoginError::Connector(error)) => self.record_failure("sign_in", error),

@@ -14,8 +14,8 @@ use woad_identity_sources::federation::entity_configuration;
 use woad_identity_sources::{InvalidSettingError, SourceConfig, setting};
 use zeroize::Zeroizing;
 
-use crate::error::ConnectorError;
 use crate::connector::{HttpsRequest, SourceConnector};
+use crate::error::ConnectorError;
 
 /// The lifetime of the JWTs that we sign, in seconds.
 const JWT_LIFETIME_SECS: u64 = 300;
@@ -54,7 +54,8 @@ fn sign_jwt(source: &SourceConfig, claims: &Value) -> Option<String> {
 fn build_credentials(source: &SourceConfig, audience: &str, now: u64) -> Result<(String, FormParams), ConnectorError> {
     let (id, secret) = (source.text(setting::CLIENT_ID), source.secret(setting::CLIENT_SECRET));
     let reason = "a private key in PEM (PKCS 8), RSA or P-256".to_owned();
-    let sign = |claims| sign_jwt(source, &claims).ok_or(InvalidSettingError { setting: setting::PRIVATE_KEY.name, reason });
+    let sign =
+        |claims| sign_jwt(source, &claims).ok_or(InvalidSettingError { setting: setting::PRIVATE_KEY.name, reason });
     let client_id = ("client_id", id.to_owned());
     let parameters = match source.text(setting::CLIENT_AUTH) {
         "post" => vec![client_id, ("client_secret", secret.to_owned())],
@@ -70,8 +71,9 @@ fn build_credentials(source: &SourceConfig, audience: &str, now: u64) -> Result<
         }
         "private-key" | "federation" => {
             let jti = uuid::Uuid::new_v4().to_string();
-            let assertion =
-                sign(json!({ "iss": id, "sub": id, "aud": audience, "jti": jti, "iat": now, "exp": now + JWT_LIFETIME_SECS }))?;
+            let assertion = sign(
+                json!({ "iss": id, "sub": id, "aud": audience, "jti": jti, "iat": now, "exp": now + JWT_LIFETIME_SECS }),
+            )?;
             let kind = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer".to_owned();
             vec![client_id, ("client_assertion_type", kind), ("client_assertion", assertion)]
         }
@@ -103,8 +105,9 @@ impl SourceConnector {
             Zeroizing::new(authorization),
             Serializer::new(String::new()).extend_pairs(form).extend_pairs(credential_params).finish(),
         );
-        let response =
-            self.send_https(HttpsRequest { url, authorization: &authorization, form: &Zeroizing::new(form), identity: "" }).await?;
+        let response = self
+            .send_https(HttpsRequest { url, authorization: &authorization, form: &Zeroizing::new(form), identity: "" })
+            .await?;
         let body: Option<Map<String, Value>> = serde_json::from_slice(&response.body).ok();
         // GitHub returns errors with status 200.
         let error = body.as_ref().and_then(|body| body.get("error")?.as_str()).map(|error| to_single_line(error, 80));

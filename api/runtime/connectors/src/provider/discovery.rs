@@ -13,9 +13,9 @@ use woad_identity_sources::provider::{ProviderMetadata, discovery_url};
 use woad_identity_sources::setting;
 use woad_outgoing::RequestPurpose;
 
-use crate::error::ConnectorError;
-use crate::federation::{TrustChainResolver, EntityRequirements};
 use crate::connector::{HttpsRequest, SourceConnector};
+use crate::error::ConnectorError;
+use crate::federation::{EntityRequirements, TrustChainResolver};
 
 /// How long metadata and keys are cached.
 const CACHE_TTL: Duration = Duration::from_secs(300);
@@ -41,8 +41,9 @@ struct CachedMetadata {
 impl CachedMetadata {
     fn is_due(&self) -> bool {
         let is_expired = self.metadata.as_deref().is_some_and(has_expired);
-        self.last_attempt
-            .is_none_or(|(at, succeeded)| if succeeded { is_expired || at.elapsed() >= CACHE_TTL } else { at.elapsed() >= BACKOFF })
+        self.last_attempt.is_none_or(|(at, succeeded)| {
+            if succeeded { is_expired || at.elapsed() >= CACHE_TTL } else { at.elapsed() >= BACKOFF }
+        })
     }
 }
 
@@ -69,12 +70,23 @@ impl SourceConnector {
     async fn resolve_federated_metadata(&self) -> Result<ProviderMetadata, ConnectorError> {
         let (source, now) = (self.source(), unix_now());
         let anchors = TrustAnchor::parse_all(source.text(setting::TRUST_ANCHORS)).unwrap_or_default();
-        let requirements = EntityRequirements { anchors: &anchors, entity_type: PROVIDER_ENTITY_TYPE, trust_marks: source.text(setting::TRUST_MARKS) };
-        let resolver =
-            TrustChainResolver::new(self.outgoing()?, RequestPurpose::IdentitySources, source.text(setting::CERTIFICATE), now);
-        let fetched = resolver.resolve(source.text(setting::ISSUER), None, requirements).await.map_err(ConnectorError::BadResponse)?;
-        let mut metadata =
-            ProviderMetadata::parse(source, Value::from(fetched.metadata).to_string().as_bytes()).map_err(ConnectorError::BadResponse)?;
+        let requirements = EntityRequirements {
+            anchors: &anchors,
+            entity_type: PROVIDER_ENTITY_TYPE,
+            trust_marks: source.text(setting::TRUST_MARKS),
+        };
+        let resolver = TrustChainResolver::new(
+            self.outgoing()?,
+            RequestPurpose::IdentitySources,
+            source.text(setting::CERTIFICATE),
+            now,
+        );
+        let fetched = resolver
+            .resolve(source.text(setting::ISSUER), None, requirements)
+            .await
+            .map_err(ConnectorError::BadResponse)?;
+        let mut metadata = ProviderMetadata::parse(source, Value::from(fetched.metadata).to_string().as_bytes())
+            .map_err(ConnectorError::BadResponse)?;
         metadata.ends = Some(fetched.expires_at);
         Ok(metadata)
     }
@@ -98,8 +110,12 @@ impl SourceConnector {
         if cached().is_due() {
             let _asking = self.discovery.fetch_lock.lock().await;
             if cached().is_due() {
-                let fetched =
-                    self.discover().await.inspect_err(|error| self.record_failure("discovery", error)).ok().map(Arc::new);
+                let fetched = self
+                    .discover()
+                    .await
+                    .inspect_err(|error| self.record_failure("discovery", error))
+                    .ok()
+                    .map(Arc::new);
                 let last_attempt = Some((Instant::now(), fetched.is_some()));
                 let metadata = fetched.or(cached().metadata);
                 *self.discovery.cached.lock() = CachedMetadata { metadata, last_attempt };
@@ -128,7 +144,10 @@ impl SourceConnector {
     /// Fetches and caches the provider's current keys.
     pub(crate) async fn fetch_keys(&self, metadata: &ProviderMetadata) -> Result<Arc<KeySet>, ConnectorError> {
         let keys = KeySet::parse(&String::from_utf8_lossy(&self.fetch_document(&metadata.jwks_uri).await?));
-        let keys = Arc::new(keys.map_err(|reason| ConnectorError::BadResponse(format!("the key set at {} {reason}", metadata.jwks_uri)))?);
+        let keys =
+            Arc::new(keys.map_err(|reason| {
+                ConnectorError::BadResponse(format!("the key set at {} {reason}", metadata.jwks_uri))
+            })?);
         *self.discovery.keys.lock() = Some((Instant::now(), Arc::clone(&keys)));
         Ok(keys)
     }

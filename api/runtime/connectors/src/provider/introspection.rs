@@ -12,8 +12,8 @@ use woad_identity::realm::Realms;
 use woad_identity_sources::provider::is_accepted_issuer;
 use woad_identity_sources::{Claims, SourceConfig, setting};
 
-use crate::error::ConnectorError;
 use crate::connector::SourceConnector;
+use crate::error::ConnectorError;
 
 #[derive(Deserialize)]
 struct IssuerClaim {
@@ -45,7 +45,8 @@ pub fn find_trusted_provider(
     else {
         return Ok(None);
     };
-    let is_candidate = |source: &SourceConfig| source.is_on(setting::INTROSPECTION) && is_accepted_issuer(source, &issuer);
+    let is_candidate =
+        |source: &SourceConfig| source.is_on(setting::INTROSPECTION) && is_accepted_issuer(source, &issuer);
     let connector = SourceConnector::list_enabled(services, read, &realm.key, is_candidate)?.into_iter().next();
     Ok(connector.map(|connector| TrustedProvider { connector, issuer, now: read.now().0 / 1000 }))
 }
@@ -64,13 +65,16 @@ pub async fn introspect(
     let response = async {
         let metadata = connector.metadata().await?;
         if metadata.introspection_endpoint.is_empty() {
-            return Err(ConnectorError::BadResponse("the provider's discovery document has no introspection_endpoint".to_owned()));
+            return Err(ConnectorError::BadResponse(
+                "the provider's discovery document has no introspection_endpoint".to_owned(),
+            ));
         }
         connector.post((&metadata.introspection_endpoint, &metadata.token_endpoint), &[("token", token)], now).await
     };
     let mut claims = response.await.inspect_err(|error| connector.record_failure("introspection", error))?;
-    let has_audience =
-        |audience: &str| Claims::from_json(&claims).get_all("aud").unwrap_or_default().iter().any(|one| one == audience);
+    let has_audience = |audience: &str| {
+        Claims::from_json(&claims).get_all("aud").unwrap_or_default().iter().any(|one| one == audience)
+    };
     let is_active = claims.get("active") == Some(&Value::Bool(true)) && audience.is_none_or(has_audience);
     connector.record_outcome("introspection", if is_active { "done" } else { "refused" });
     // Overwrite `iss`, so that no provider can pass its token off as ours or as another provider's.

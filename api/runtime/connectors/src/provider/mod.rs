@@ -2,12 +2,12 @@
 
 mod callback;
 mod client;
+mod code_exchange;
 mod discovery;
 mod introspection;
-mod code_exchange;
 
 pub use callback::{UpstreamLoginError, UpstreamLoginOutcome, handle_callback};
-pub use introspection::{TrustedProvider, introspect, find_trusted_provider};
+pub use introspection::{TrustedProvider, find_trusted_provider, introspect};
 
 pub(crate) use callback::process_identity;
 pub(crate) use discovery::DiscoveryCache;

@@ -2,13 +2,13 @@
 
 use raft_store_core::{Freshness, Read as _, View};
 use woad_identity::realm::Realm;
-use woad_identity_sources::provider::{UpstreamLoginState, CallbackError};
+use woad_identity_sources::provider::{CallbackError, UpstreamLoginState};
 use woad_identity_sources::saml_sp::response::VerifiedResponse;
 use woad_identity_sources::saml_sp::{identifiers, idps};
 
-use crate::provider::{UpstreamLoginError, UpstreamLoginOutcome, process_identity};
 use crate::connector::SourceConnector;
 use crate::context::{SourceRequestContext, WriteMode};
+use crate::provider::{UpstreamLoginError, UpstreamLoginOutcome, process_identity};
 
 /// Checks that a verified response belongs to the request that this browser started, and stores the attributes that the
 /// IdP asserts.
@@ -26,12 +26,15 @@ pub async fn handle_response(
         response.validate(source, login_state)?;
         let read = |view: &View<'_>| Ok((idps::find(view, source, &assertion.issuer)?, view.now().0));
         let (idp, now_ms) = source_context.view(Freshness::Local, read).await?;
-        let (mut identity, attributes) = identifiers::map_assertion(source, &idp.ok_or(CallbackError::IssuerMismatch)?, assertion)?;
+        let (mut identity, attributes) =
+            identifiers::map_assertion(source, &idp.ok_or(CallbackError::IssuerMismatch)?, assertion)?;
         match source_context.view(Freshness::Linearizable, |view| identifiers::select(view, source, &identity)).await? {
             Ok(account) => identity.account = account,
             Err(users) => {
                 source_context
-                    .transact(source, WriteMode::Commit, |tx, _| identifiers::record_ambiguous(tx, source, &users, &source_context.caller))
+                    .transact(source, WriteMode::Commit, |tx, _| {
+                        identifiers::record_ambiguous(tx, source, &users, &source_context.caller)
+                    })
                     .await?;
                 return Err(UpstreamLoginError::AmbiguousIdentity);
             }

@@ -5,12 +5,12 @@ use std::sync::{Arc, OnceLock};
 use raft_store_core::{Freshness, View};
 use tokio::sync::Mutex;
 use woad_identity::realm::Realm;
-use woad_identity_sources::saml_sp::{self, SamlKeyPairs, IdpSearchIndex, LocalSp, idps};
+use woad_identity_sources::saml_sp::{self, IdpSearchIndex, LocalSp, SamlKeyPairs, idps};
 use woad_identity_sources::setting;
 
-use crate::error::ConnectorError;
 use crate::connector::SourceConnector;
 use crate::context::SourceRequestContext;
+use crate::error::ConnectorError;
 
 /// A search index with the [version](idps::version) of the IdPs in it.
 type VersionedIndex = ((u64, usize), Arc<IdpSearchIndex>);
@@ -41,7 +41,10 @@ impl SourceConnector {
     ///
     /// # Errors
     /// When the store fails.
-    pub async fn idp_index(&self, source_context: &SourceRequestContext<'_>) -> Result<Arc<IdpSearchIndex>, ConnectorError> {
+    pub async fn idp_index(
+        &self,
+        source_context: &SourceRequestContext<'_>,
+    ) -> Result<Arc<IdpSearchIndex>, ConnectorError> {
         let mut cached = self.saml.index.lock().await;
         let read = |view: &View<'_>| {
             let version = idps::version(view, self.source())?;

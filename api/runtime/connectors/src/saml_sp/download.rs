@@ -13,8 +13,8 @@ use woad_identity_sources::setting;
 use woad_outgoing::TlsOverrides;
 use woad_saml::metadata;
 
-use crate::error::ConnectorError;
 use crate::connector::SourceConnector;
+use crate::error::ConnectorError;
 
 /// The maximum size of a metadata document: several times that of eduGAIN.
 const MAX_DOCUMENT_BYTES: usize = 512 * 1024 * 1024;
@@ -78,7 +78,9 @@ pub(crate) async fn test_feeds(connector: &SourceConnector, now: u64) -> Result<
     let feeds = feeds::parse_settings(connector.source())?;
     let mut tests = Vec::new();
     for feed in &feeds {
-        tests.push(test_feed(connector, feed, now).map_err(|error| ConnectorError::Server(feed.url.clone(), Box::new(error))));
+        tests.push(
+            test_feed(connector, feed, now).map_err(|error| ConnectorError::Server(feed.url.clone(), Box::new(error))),
+        );
     }
     try_join_all(tests).await.map(drop)
 }

@@ -13,16 +13,16 @@ use tokio::sync::mpsc;
 use tokio::task::spawn_blocking;
 use woad_identity::identity_source::{MetadataFeed, SyncReport};
 use woad_identity::text::to_single_line;
-use woad_identity_sources::sync_runs::{self, SyncPlan};
 use woad_identity_sources::saml_sp::feeds::{self, FeedSetting};
 use woad_identity_sources::saml_sp::{idps, metadata_sync};
+use woad_identity_sources::sync_runs::{self, SyncPlan};
 use woad_identity_sources::{SourceConfig, setting};
 use woad_saml::{SamlIdp, UnusableIdpError, certificate, metadata};
 
 use super::download;
-use crate::error::ConnectorError;
 use crate::connector::SourceConnector;
 use crate::context::{SourceRequestContext, WriteMode};
+use crate::error::ConnectorError;
 
 /// The maximum number of IdPs in one feed: several times as many as eduGAIN has.
 const MAX_IDPS: u64 = 50_000;
@@ -34,7 +34,12 @@ fn rewound_reader(mut file: &File) -> io::Result<BufReader<&File>> {
 }
 
 /// Verifies a document and checks that the source can accept its number of IdPs. Returns the document's expiry.
-fn verify_document(file: &File, source: &SourceConfig, feed: &FeedSetting, now: u64) -> Result<Option<u64>, ConnectorError> {
+fn verify_document(
+    file: &File,
+    source: &SourceConfig,
+    feed: &FeedSetting,
+    now: u64,
+) -> Result<Option<u64>, ConnectorError> {
     let valid_until = metadata::verify(rewound_reader(file)?, &feed.certificates, now)?;
     let (mut usable, mut unusable) = (0, None);
     metadata::read_idps(rewound_reader(file)?, now, |parsed| {
@@ -45,9 +50,13 @@ fn verify_document(file: &File, source: &SourceConfig, feed: &FeedSetting, now: 
         true
     })?;
     let reason = match usable {
-        0 => unusable.map_or("the metadata describes no listed SAML 2 identity provider".to_owned(), |reason| reason.to_string()),
+        0 => unusable.map_or("the metadata describes no listed SAML 2 identity provider".to_owned(), |reason| {
+            reason.to_string()
+        }),
         2.. if !source.is_on(setting::FEDERATION) => {
-            format!("the metadata describes {usable} identity providers: name one in institutes, or use the preset edugain")
+            format!(
+                "the metadata describes {usable} identity providers: name one in institutes, or use the preset edugain"
+            )
         }
         _ if usable > MAX_IDPS => format!("the metadata describes more than {MAX_IDPS} identity providers"),
         _ => return Ok(valid_until),
@@ -68,8 +77,10 @@ struct MetadataLoader<'a> {
 impl MetadataLoader<'_> {
     async fn write_batch(&mut self, url: &str, batch: &[SamlIdp]) -> Result<(), ConnectorError> {
         let source = self.connector.source();
-        let (created, changed) =
-            self.context.transact(source, self.mode, |tx, _| metadata_sync::upsert_idps(tx, source, url, batch)).await?;
+        let (created, changed) = self
+            .context
+            .transact(source, self.mode, |tx, _| metadata_sync::upsert_idps(tx, source, url, batch))
+            .await?;
         self.report.created += created;
         self.report.changed += changed;
         Ok(())
@@ -90,7 +101,8 @@ impl MetadataLoader<'_> {
             let reason = match next {
                 Ok(idp) if seen.insert(metadata_sync::build_key(source, url, &idp.entity_id).3) => {
                     if !source.is_on(setting::FEDERATION) {
-                        self.certificate_expiry_ms = certificate::latest_expiry(&idp.certificates).unwrap_or_default() * 1000;
+                        self.certificate_expiry_ms =
+                            certificate::latest_expiry(&idp.certificates).unwrap_or_default() * 1000;
                     }
                     bytes += idp.approximate_size();
                     batch.push(idp);
@@ -115,7 +127,9 @@ impl MetadataLoader<'_> {
             let read = |view: &View<'_>| metadata_sync::find_removed(view, (source, url), seen, after.as_ref());
             let (removed, Some(next)) = self.context.view(Freshness::Local, read).await? else { return Ok(()) };
             if !removed.is_empty() {
-                self.context.transact(source, self.mode, |tx, _| metadata_sync::remove_idps(tx, source, &removed)).await?;
+                self.context
+                    .transact(source, self.mode, |tx, _| metadata_sync::remove_idps(tx, source, &removed))
+                    .await?;
             }
             self.report.removed += removed.len() as u64;
             after = Some(next);
@@ -129,7 +143,9 @@ impl MetadataLoader<'_> {
         let (file, valid_until) = verified.await.map_err(io::Error::other)??;
         let (sender, parsed) = mpsc::channel(BATCH_LIMITS.0);
         let reading = spawn_blocking(move || {
-            Ok::<_, ConnectorError>(metadata::read_idps(rewound_reader(&file)?, now, |idp| sender.blocking_send(idp).is_ok())?)
+            Ok::<_, ConnectorError>(metadata::read_idps(rewound_reader(&file)?, now, |idp| {
+                sender.blocking_send(idp).is_ok()
+            })?)
         });
         let seen = self.import_idps(&feed.url, parsed).await?;
         // IdPs are removed only after the document has been read completely.
@@ -146,11 +162,17 @@ impl MetadataLoader<'_> {
 /// # Errors
 /// When the store fails or the settings have changed; the load is then due again. Failures of a feed are recorded in
 /// the report instead.
-pub async fn load_metadata(context: &SourceRequestContext<'_>, connector: &SourceConnector, plan: &SyncPlan, dir: &Path) -> Result<SyncReport, ConnectorError> {
+pub async fn load_metadata(
+    context: &SourceRequestContext<'_>,
+    connector: &SourceConnector,
+    plan: &SyncPlan,
+    dir: &Path,
+) -> Result<SyncReport, ConnectorError> {
     let started_ms = context.view(Freshness::Linearizable, |view| Ok(view.now().0)).await?;
     let report = SyncReport { began_ms: started_ms, dry_run: plan.dry_run, full: true, ..SyncReport::default() };
     let mode = if plan.dry_run { WriteMode::DryRun } else { WriteMode::Commit };
-    let (source, mut loader) = (connector.source(), MetadataLoader { context, connector, mode, report, certificate_expiry_ms: 0 });
+    let (source, mut loader) =
+        (connector.source(), MetadataLoader { context, connector, mode, report, certificate_expiry_ms: 0 });
     let mut outcomes = Vec::new();
     for feed in feeds::parse_settings(source)? {
         outcomes.push(match loader.load_feed(&feed, dir).await {
@@ -161,7 +183,11 @@ pub async fn load_metadata(context: &SourceRequestContext<'_>, connector: &Sourc
             Err(error) if error.is_internal() || matches!(error, ConnectorError::SettingsChanged) => return Err(error),
             Err(error) => {
                 connector.record_failure("metadata", &error);
-                MetadataFeed { url: feed.url, fault: to_single_line(&error.to_string(), 300), ..MetadataFeed::default() }
+                MetadataFeed {
+                    url: feed.url,
+                    fault: to_single_line(&error.to_string(), 300),
+                    ..MetadataFeed::default()
+                }
             }
         });
     }
@@ -170,7 +196,9 @@ pub async fn load_metadata(context: &SourceRequestContext<'_>, connector: &Sourc
     let report = SyncReport { fault: errors.collect::<Vec<_>>().join("; "), ..loader.report };
     let parsed = (outcomes.as_slice(), loader.certificate_expiry_ms);
     context
-        .transact(source, WriteMode::Commit, |tx, _| metadata_sync::finish(tx, source, (plan, &report), parsed, &context.caller))
+        .transact(source, WriteMode::Commit, |tx, _| {
+            metadata_sync::finish(tx, source, (plan, &report), parsed, &context.caller)
+        })
         .await?;
     Ok(report)
 }

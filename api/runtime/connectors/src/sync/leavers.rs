@@ -19,7 +19,8 @@ async fn collect_leavers(writer: &mut SyncWriter<'_>) -> Result<u64, ConnectorEr
     let (source, started_ms) = (writer.source, writer.report.began_ms);
     let (mut after, mut total) = (None, 0);
     loop {
-        let page = writer.context.view(Freshness::Linearizable, |view| source.list_users(view, after, PAGE_SIZE)).await?;
+        let page =
+            writer.context.view(Freshness::Linearizable, |view| source.list_users(view, after, PAGE_SIZE)).await?;
         let Some(last) = page.last() else { return Ok(total) };
         after = Some(last.key.1);
         for StoredRecord { key: (_, id), row, .. } in page {
@@ -50,7 +51,8 @@ pub(super) async fn suspend(writer: &mut SyncWriter<'_>, plan: &SyncPlan) -> Res
         let suspend_batch = |tx: &mut Tx<'_>, _: &StoredRecord<Realms>| {
             let (mut notes, mut suspended) = (Vec::new(), 0);
             for id in batch {
-                let outcome = woad_identity_sources::suspend_user(tx, source, (*id, read_ms), &mut notes, &context.caller)?;
+                let outcome =
+                    woad_identity_sources::suspend_user(tx, source, (*id, read_ms), &mut notes, &context.caller)?;
                 suspended += u64::from(outcome == AccountChange::Suspended);
             }
             Ok((notes, suspended))

@@ -13,17 +13,22 @@ use tokio::sync::mpsc;
 use woad_identity::identity_source::SyncReport;
 use woad_identity_sources::sync_runs::{self, SyncPlan};
 
-use crate::error::ConnectorError;
-use crate::ldap;
 use crate::connector::SourceConnector;
 use crate::context::SourceRequestContext;
+use crate::error::ConnectorError;
+use crate::ldap;
 use reader::ReadSummary;
 use writer::SyncWriter;
 
-async fn read_and_write(writer: &mut SyncWriter<'_>, connector: &Arc<SourceConnector>, plan: &SyncPlan) -> Result<ReadSummary, ConnectorError> {
+async fn read_and_write(
+    writer: &mut SyncWriter<'_>,
+    connector: &Arc<SourceConnector>,
+    plan: &SyncPlan,
+) -> Result<ReadSummary, ConnectorError> {
     // Read the next page while the previous one is written.
     let (sender, mut pages) = mpsc::channel(1);
-    let reading = ldap::run_isolated(reader::read_directory(Arc::clone(connector), plan.clone(), writer.report.began_ms, sender));
+    let reading =
+        ldap::run_isolated(reader::read_directory(Arc::clone(connector), plan.clone(), writer.report.began_ms, sender));
     let writing = async {
         while let Some(page) = pages.recv().await {
             writer.write_page(page).await?;
@@ -41,9 +46,18 @@ async fn read_and_write(writer: &mut SyncWriter<'_>, connector: &Arc<SourceConne
 /// # Errors
 /// When the store fails or the settings have changed; the sync is then due again. Failures of the directory are
 /// recorded in the report instead.
-pub async fn run(context: &SourceRequestContext<'_>, connector: &Arc<SourceConnector>, plan: &SyncPlan) -> Result<SyncReport, ConnectorError> {
+pub async fn run(
+    context: &SourceRequestContext<'_>,
+    connector: &Arc<SourceConnector>,
+    plan: &SyncPlan,
+) -> Result<SyncReport, ConnectorError> {
     let started_ms = context.view(Freshness::Linearizable, |view| Ok(view.now().0)).await?;
-    let report = SyncReport { began_ms: started_ms, dry_run: plan.dry_run, full: plan.changed_since.is_none(), ..SyncReport::default() };
+    let report = SyncReport {
+        began_ms: started_ms,
+        dry_run: plan.dry_run,
+        full: plan.changed_since.is_none(),
+        ..SyncReport::default()
+    };
     let mut writer = SyncWriter::new(context, connector, report);
     let summary = match read_and_write(&mut writer, connector, plan).await {
         Ok(summary) => {
@@ -60,7 +74,9 @@ pub async fn run(context: &SourceRequestContext<'_>, connector: &Arc<SourceConne
     let (report, server) = (writer.report, (summary.server.as_str(), summary.certificate_expiry_ms));
     let store = &context.services.store;
     store
-        .transact(&context.request, |tx| sync_runs::finish(tx, connector.source(), (plan, &report), server, &context.caller))
+        .transact(&context.request, |tx| {
+            sync_runs::finish(tx, connector.source(), (plan, &report), server, &context.caller)
+        })
         .await?;
     Ok(report)
 }

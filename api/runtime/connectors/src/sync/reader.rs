@@ -8,9 +8,9 @@ use woad_identity_sources::groups::GroupPath;
 use woad_identity_sources::sync_runs::SyncPlan;
 use woad_identity_sources::{MappedUser, setting};
 
-use crate::error::ConnectorError;
-use crate::ldap::{self, LdapConnection, GroupGraph, PagedSearch, changed_since};
 use crate::connector::SourceConnector;
+use crate::error::ConnectorError;
+use crate::ldap::{self, GroupGraph, LdapConnection, PagedSearch, changed_since};
 
 /// A batch of groups and users to write.
 #[derive(Default)]
@@ -42,11 +42,20 @@ async fn has_changed(
         return Ok(false);
     }
     let (filter, no_attributes) = (changed_since(connector.source(), filter, since), ["1.1".to_owned()]);
-    Ok(!PagedSearch::new(connector, (base, &filter), &no_attributes).collect_at_least(connection, 1).await?.0.is_empty())
+    Ok(!PagedSearch::new(connector, (base, &filter), &no_attributes)
+        .collect_at_least(connection, 1)
+        .await?
+        .0
+        .is_empty())
 }
 
 /// Sends the groups, and then the users page by page.
-pub(super) async fn read_directory(connector: Arc<SourceConnector>, plan: SyncPlan, now_ms: u64, pages: Sender<SyncPage>) -> Result<ReadSummary, ConnectorError> {
+pub(super) async fn read_directory(
+    connector: Arc<SourceConnector>,
+    plan: SyncPlan,
+    now_ms: u64,
+    pages: Sender<SyncPage>,
+) -> Result<ReadSummary, ConnectorError> {
     let (source, mut connection) = (connector.source(), ldap::connect(&connector).await?);
     let users = (source.text(setting::BASE), source.text(setting::FILTER));
     // Modification times in Active Directory are specific to each server.

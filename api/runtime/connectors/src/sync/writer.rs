@@ -8,12 +8,14 @@ use woad_identity::UserId;
 use woad_identity::identity_source::SyncReport;
 use woad_identity::realm::Realms;
 use woad_identity_sources::groups::{GroupPath, ResolvedGroup};
-use woad_identity_sources::{NoAccountReason, AccountChange, MappedUser, SourceConfig, UpsertOutcome, UpsertRequest, sync_runs, upsert};
+use woad_identity_sources::{
+    AccountChange, MappedUser, NoAccountReason, SourceConfig, UpsertOutcome, UpsertRequest, sync_runs, upsert_user,
+};
 
 use super::reader::SyncPage;
-use crate::error::ConnectorError;
 use crate::connector::SourceConnector;
 use crate::context::{SourceRequestContext, WriteMode};
+use crate::error::ConnectorError;
 
 /// The initial number of users per transaction. It is halved whenever a transaction is too large.
 const INITIAL_BATCH_SIZE: usize = 32;
@@ -51,9 +53,21 @@ impl PreparedUser {
 }
 
 impl<'a> SyncWriter<'a> {
-    pub(super) fn new(context: &'a SourceRequestContext<'a>, connector: &'a SourceConnector, report: SyncReport) -> Self {
+    pub(super) fn new(
+        context: &'a SourceRequestContext<'a>,
+        connector: &'a SourceConnector,
+        report: SyncReport,
+    ) -> Self {
         let (resolved, listed) = (BTreeMap::new(), BTreeSet::new());
-        Self { context, source: connector.source(), report, resolved_groups: resolved, batch_size: INITIAL_BATCH_SIZE, listed, leaving: Vec::new() }
+        Self {
+            context,
+            source: connector.source(),
+            report,
+            resolved_groups: resolved,
+            batch_size: INITIAL_BATCH_SIZE,
+            listed,
+            leaving: Vec::new(),
+        }
     }
 
     pub(super) const fn mode(&self) -> WriteMode {
@@ -68,12 +82,12 @@ impl<'a> SyncWriter<'a> {
         }
         self.report.read += unusable;
         self.report.left_out += unusable;
-        groups.extend(
-            users.iter().filter(|user| user.active).flat_map(|user| user.groups.iter().flatten().cloned()),
-        );
+        groups.extend(users.iter().filter(|user| user.active).flat_map(|user| user.groups.iter().flatten().cloned()));
         let new: Vec<GroupPath> = groups.into_iter().filter(|path| !self.resolved_groups.contains_key(path)).collect();
-        for (resolved, path) in self.context.resolve_groups(self.source, self.mode(), &new).await?.into_iter().zip(new) {
-            self.resolved_groups.insert(path, resolved.inspect_err(|reason| sync_runs::add_note(&mut self.report, reason)).ok());
+        for (resolved, path) in self.context.resolve_groups(self.source, self.mode(), &new).await?.into_iter().zip(new)
+        {
+            self.resolved_groups
+                .insert(path, resolved.inspect_err(|reason| sync_runs::add_note(&mut self.report, reason)).ok());
         }
         let prepared: Vec<PreparedUser> = users.into_iter().map(|user| self.prepare(user)).collect::<Result<_, _>>()?;
         let mut pending: Vec<&[PreparedUser]> = prepared.chunks(self.batch_size).rev().collect();
@@ -85,7 +99,10 @@ impl<'a> SyncWriter<'a> {
             }
             for (written, batch) in join_all(writes).await.into_iter().zip(batches) {
                 match written {
-                    Ok(upserted) => batch.iter().zip(upserted).for_each(|(prepared, upserted)| self.record_outcome(prepared, &upserted)),
+                    Ok(upserted) => batch
+                        .iter()
+                        .zip(upserted)
+                        .for_each(|(prepared, upserted)| self.record_outcome(prepared, &upserted)),
                     Err(ConnectorError::Store(StoreError::TooLarge)) if batch.len() > 1 => {
                         self.batch_size = self.batch_size.min(batch.len() / 2);
                         pending.extend(batch.chunks(self.batch_size).rev());
@@ -105,15 +122,21 @@ impl<'a> SyncWriter<'a> {
     }
 
     fn prepare(&self, user: MappedUser) -> Result<PreparedUser, ConnectorError> {
-        let resolved =
-            |paths: &Vec<GroupPath>| paths.iter().filter_map(|path| self.resolved_groups.get(path)?.clone()).collect::<Vec<_>>();
+        let resolved = |paths: &Vec<GroupPath>| {
+            paths.iter().filter_map(|path| self.resolved_groups.get(path)?.clone()).collect::<Vec<_>>()
+        };
         let mut groups = user.groups.as_ref().map(resolved);
         let is_uncreated = |group: &ResolvedGroup| self.report.dry_run && group.is_new;
         let joins_new_group = groups.iter().flatten().any(is_uncreated);
         if let Some(groups) = &mut groups {
             groups.retain(|group| !is_uncreated(group));
         }
-        Ok(PreparedUser { user, groups, joins_new_group, fresh_id: UserId::from_random(self.context.services.random()?) })
+        Ok(PreparedUser {
+            user,
+            groups,
+            joins_new_group,
+            fresh_id: UserId::from_random(self.context.services.random()?),
+        })
     }
 
     async fn write_batch(&self, batch: &[PreparedUser]) -> Result<Vec<UpsertOutcome>, ConnectorError> {

@@ -12,13 +12,13 @@ use woad_identity::token::{self, InactiveTokenReason, VerifiedToken, WLCG_ANY_AU
 use woad_identity::user::Users;
 
 use super::error::BearerError;
-use super::{sender_constraint, extract};
-use crate::error::{IamError, OAuthError, Problem, ScimError, ErrorFormat, UnavailableError};
+use super::{extract, sender_constraint};
+use crate::error::{ErrorFormat, IamError, OAuthError, Problem, ScimError, UnavailableError};
 use crate::form::Form;
 use crate::host::{self, RealmLookupError};
 use crate::incoming::{BodyError, IncomingRequest, Rejection};
 use crate::media_type::MediaType;
-use crate::route::{RouteRequirement, RequirementKind};
+use crate::route::{RequirementKind, RouteRequirement};
 use crate::services::Services;
 
 /// The parts of a request in which an access token is accepted.
@@ -152,18 +152,28 @@ impl BearerCall {
         let form = if location == TokenLocation::HeaderOrForm { read_form(&mut incoming, format).await? } else { None };
         let reject = |error: BearerError| -> Rejection { error.respond(format).into() };
         let text = extract::extract_token(&incoming.parts.headers, form.as_ref()).map_err(reject)?;
-        services.check_throttle(&incoming.context, "", text).map_err(|reject| Rejection::from(reject.respond(format)))?;
+        services
+            .check_throttle(&incoming.context, "", text)
+            .map_err(|reject| Rejection::from(reject.respond(format)))?;
         let request = incoming.context.store_request();
         let verified =
             services.store.view(&request, Freshness::Linearizable, |view| match realm::get(view, &realm.key)? {
-                Some(realm) => Ok(VerifiedBearer::verify(services, view, &realm, text, audience_rule)?.map(|bearer| (realm, bearer))),
+                Some(realm) => {
+                    Ok(VerifiedBearer::verify(services, view, &realm, text, audience_rule)?
+                        .map(|bearer| (realm, bearer)))
+                }
                 None => Ok(Err(TokenRejectionReason::RealmNotFound)),
             });
         let (realm, bearer) = match verified.await.map_err(|error| reject_unavailable(error.into(), format))?.value {
             Ok(verified) => verified,
             Err(reason) => {
                 tracing::info!(%reason, "access token rejected");
-                if matches!(reason, TokenRejectionReason::Inactive(_) | TokenRejectionReason::WrongAudience | TokenRejectionReason::PairwiseSubject) {
+                if matches!(
+                    reason,
+                    TokenRejectionReason::Inactive(_)
+                        | TokenRejectionReason::WrongAudience
+                        | TokenRejectionReason::PairwiseSubject
+                ) {
                     incoming.context.auth_attempt.mark_genuine();
                 }
                 return Err(reject(BearerError::Invalid));
@@ -218,7 +228,9 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for UserinfoCall {
 
     async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
         let location = TokenLocation::HeaderOrForm;
-        BearerCall::authenticate_for_audience(state.as_ref(), incoming, location, AudienceRule::Any, ErrorFormat::OAuth).await.map(Self)
+        BearerCall::authenticate_for_audience(state.as_ref(), incoming, location, AudienceRule::Any, ErrorFormat::OAuth)
+            .await
+            .map(Self)
     }
 }
 

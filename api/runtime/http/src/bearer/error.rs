@@ -9,7 +9,7 @@ use serde_json::json;
 use woad_identity::binding::DpopError;
 use woad_identity::session::Acr;
 
-use crate::error::{Problem, ScimError, ErrorFormat};
+use crate::error::{ErrorFormat, Problem, ScimError};
 
 /// A missing, invalid or insufficient access token. The exact problem with an invalid token is only logged: the caller
 /// just learns that it is invalid.
@@ -81,9 +81,12 @@ impl BearerError {
     pub const fn status(&self) -> StatusCode {
         match self {
             Self::MultipleTokens | Self::Malformed | Self::TooLong => StatusCode::BAD_REQUEST,
-            Self::Missing | Self::Invalid | Self::KeyMismatch | Self::CertificateMismatch | Self::InvalidProof(_) | Self::StepUpRequired => {
-                StatusCode::UNAUTHORIZED
-            }
+            Self::Missing
+            | Self::Invalid
+            | Self::KeyMismatch
+            | Self::CertificateMismatch
+            | Self::InvalidProof(_)
+            | Self::StepUpRequired => StatusCode::UNAUTHORIZED,
             Self::InsufficientScope { .. } | Self::Outranked | Self::UserRequired => StatusCode::FORBIDDEN,
         }
     }
@@ -155,7 +158,7 @@ mod tests {
                 BearerError::StepUpRequired,
                 401,
                 "Bearer realm=\"woad\", error=\"insufficient_user_authentication\", error_description=\"This permission \
-                 needs a sign-in with a second factor: sign in again with a browser or the device flow\", \
+                 requires a sign-in with a second factor: sign in again with a browser or the device flow\", \
                  acr_values=\"https://refeds.org/profile/mfa\"",
             ),
             (

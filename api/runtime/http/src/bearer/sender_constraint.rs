@@ -23,7 +23,8 @@ pub(super) async fn verify(
         return Ok(Err(BearerError::KeyMismatch));
     }
     if !has_key {
-        let is_verified = confirmation.is_none() || ProofOfPossession::from_client_certificate(context.cert_chain.leaf()).satisfies(confirmation);
+        let is_verified = confirmation.is_none()
+            || ProofOfPossession::from_client_certificate(context.cert_chain.leaf()).satisfies(confirmation);
         return Ok(if is_verified { Ok(()) } else { Err(BearerError::CertificateMismatch) });
     }
     let proof = match dpop::parse_proof(parts, &realm.row, Some(token)) {

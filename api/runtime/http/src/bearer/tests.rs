@@ -8,7 +8,7 @@ use super::{BearerError, ScimCall, UserinfoCall};
 use crate::error::ErrorFormat;
 use crate::route::{RequirementKind, Route, Routes};
 use crate::services::Services;
-use crate::testing::{ANNA, TestResponse, FORM_CONTENT_TYPE, Fixture, call, vo};
+use crate::testing::{ANNA, FORM_CONTENT_TYPE, Fixture, TestResponse, call, vo};
 
 async fn whoami(_: Services, UserinfoCall(call): UserinfoCall) -> String {
     let user = call.bearer.user.as_ref().map(|StoredRecord { key, .. }| key.1.to_string());

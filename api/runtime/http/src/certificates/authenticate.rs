@@ -5,7 +5,7 @@ use std::sync::Arc;
 use rustls::pki_types::CertificateDer;
 use woad_grid_certificates::ValidatedChain;
 
-use super::{ClientCertError, ClientCertificates, ClientCertValidator, CertificateAuthError};
+use super::{CertificateAuthError, ClientCertError, ClientCertValidator, ClientCertificates};
 use crate::context::RequestContext;
 use crate::error::HttpRequestError;
 use crate::services::Services;
@@ -24,7 +24,10 @@ impl Services {
 
     /// Validates and returns a service's certificate, which may be issued for server authentication only, as many host
     /// certificates are.
-    pub(crate) fn verify_host_certificate(&self, context: &RequestContext) -> Result<ValidatedChain, CertificateAuthError> {
+    pub(crate) fn verify_host_certificate(
+        &self,
+        context: &RequestContext,
+    ) -> Result<ValidatedChain, CertificateAuthError> {
         self.verify_certificate_with(context, ClientCertValidator::validate_host)
     }
 
@@ -36,11 +39,13 @@ impl Services {
         let Some(certificates) = &self.certificates else { return Err(ClientCertError::Missing.into()) };
         let chain = context.cert_chain.certificates()?;
         if let Some(leaf) = chain.first() {
-            self.check_credential_throttle(context, b"certificate", |throttle| throttle.hash_credential(b"certificate", leaf))
-                .map_err(|rejection| match rejection {
-                    HttpRequestError::Throttled { seconds } => CertificateAuthError::Throttled { seconds },
-                    _ => ClientCertError::Missing.into(),
-                })?;
+            self.check_credential_throttle(context, b"certificate", |throttle| {
+                throttle.hash_credential(b"certificate", leaf)
+            })
+            .map_err(|rejection| match rejection {
+                HttpRequestError::Throttled { seconds } => CertificateAuthError::Throttled { seconds },
+                _ => ClientCertError::Missing.into(),
+            })?;
         }
         validate(&certificates.validator, chain).map_err(|error| {
             // Missing CAs on this node do not count as a failed attempt by the client.

@@ -4,10 +4,10 @@
 //! forward a certificate for which it has checked that. This module validates the certificate and determines its
 //! subject, for each request.
 
+mod authenticate;
 mod chain;
 mod forwarded;
 mod validator;
-mod authenticate;
 
 #[cfg(test)]
 mod tests;
@@ -50,7 +50,8 @@ impl ClientCertificates {
     /// that realm.
     #[must_use]
     pub fn unreachable_port(&self, realm: &Realm) -> Option<u16> {
-        let is_reachable = |host: &String| HostName::parse(host).is_ok_and(|host| self.login_host(realm, &host).is_some());
+        let is_reachable =
+            |host: &String| HostName::parse(host).is_ok_and(|host| self.login_host(realm, &host).is_some());
         self.port.filter(|_| !realm.hosts.iter().any(is_reachable))
     }
 

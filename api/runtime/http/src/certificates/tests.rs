@@ -5,7 +5,7 @@ use base64::prelude::BASE64_STANDARD;
 use http::{HeaderMap, HeaderValue};
 use woad_identity::realm::{HostName, Realm};
 
-use super::{ClientCertError, ClientCertificates, ClientCertValidator};
+use super::{ClientCertError, ClientCertValidator, ClientCertificates};
 use crate::forwarded::{ForwardedHeader, TrustedProxies};
 
 const HEADER: &str = "x-ssl-client-cert";
@@ -39,7 +39,9 @@ fn forwarded_certificate_is_parsed_only_in_supported_encodings() {
     let pem = |between: &str| {
         format!("-----BEGIN CERTIFICATE-----{between}{one}{between}{two}{between}-----END CERTIFICATE-----")
     };
-    for good in [percent_encode(&format!("{}\n", pem("\n"))), percent_encode(&pem("\r\n")), pem("\t"), pem(" "), body.clone()] {
+    for good in
+        [percent_encode(&format!("{}\n", pem("\n"))), percent_encode(&pem("\r\n")), pem("\t"), pem(" "), body.clone()]
+    {
         assert_eq!(parse_forwarded(&[&good]), Ok(vec![DER.to_vec()]), "{good}");
     }
     for none in [&[][..], &[""], &[" "]] {

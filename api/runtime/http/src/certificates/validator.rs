@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use rustls::pki_types::{CertificateDer, UnixTime};
-use woad_grid_certificates::{ValidatedChain, CertificateValidationError, CaTrustStore};
+use woad_grid_certificates::{CaTrustStore, CertificateValidationError, ValidatedChain};
 
 /// A missing or invalid client certificate.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

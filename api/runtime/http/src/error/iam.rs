@@ -7,9 +7,9 @@ use http::{HeaderValue, StatusCode};
 use raft_store_core::{PermissionDenial, StoreError};
 use serde_json::json;
 use woad_identity::step::HandlerError;
-use woad_identity::{ErrorClass, DomainError};
+use woad_identity::{DomainError, ErrorClass};
 
-use super::{HttpRequestError, ErrorFormat, UnavailableError};
+use super::{ErrorFormat, HttpRequestError, UnavailableError};
 use crate::bearer::BearerError;
 use crate::password_pool::PasswordPoolError;
 use crate::services::RandomError;

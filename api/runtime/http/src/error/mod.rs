@@ -13,7 +13,7 @@ mod scim;
 mod unavailable;
 
 pub use iam::IamError;
-pub use oauth::{OAuthErrorCode, OAuthError};
+pub use oauth::{OAuthError, OAuthErrorCode};
 pub use problem::Problem;
 pub use scim::{ScimError, ScimType};
 pub use unavailable::UnavailableError;

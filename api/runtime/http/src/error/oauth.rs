@@ -121,7 +121,8 @@ impl OAuthError {
 
 impl From<UnavailableError> for OAuthError {
     fn from(unavailable: UnavailableError) -> Self {
-        let mut error = Self::new(OAuthErrorCode::TemporarilyUnavailable, unavailable.text).with_status(unavailable.status);
+        let mut error =
+            Self::new(OAuthErrorCode::TemporarilyUnavailable, unavailable.text).with_status(unavailable.status);
         error.retry_after = unavailable.retry_after;
         error
     }

@@ -5,7 +5,7 @@ use http::header::{CONTENT_TYPE, RETRY_AFTER};
 use http::{HeaderValue, StatusCode};
 use serde_json::{Map, Value};
 use woad_identity::step::HandlerError;
-use woad_identity::{ErrorClass, DomainError};
+use woad_identity::{DomainError, ErrorClass};
 
 use super::UnavailableError;
 use crate::idempotency::KeyReusedError;

@@ -4,7 +4,7 @@ use axum::response::{IntoResponse, Response};
 use http::header::{CONTENT_TYPE, RETRY_AFTER};
 use http::{HeaderValue, StatusCode};
 use serde_json::{Map, Value, json};
-use woad_identity::{ErrorClass, DomainError};
+use woad_identity::{DomainError, ErrorClass};
 
 use super::UnavailableError;
 

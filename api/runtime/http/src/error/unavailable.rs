@@ -89,7 +89,11 @@ impl From<StoreError> for UnavailableError {
                 ..Self::new("not-allowed", "Sign in with a second factor first, nothing happened")
             },
             StoreError::Denied(reason) => Self {
-                status: if reason == PermissionDenial::CredentialInvalid { StatusCode::UNAUTHORIZED } else { StatusCode::FORBIDDEN },
+                status: if reason == PermissionDenial::CredentialInvalid {
+                    StatusCode::UNAUTHORIZED
+                } else {
+                    StatusCode::FORBIDDEN
+                },
                 retry_after: None,
                 ..Self::new("not-allowed", "Not allowed, nothing happened")
             },

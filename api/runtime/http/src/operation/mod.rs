@@ -1,7 +1,7 @@
 //! Operation responses, and the OpenAPI document generated from the operations' request and response types.
 
-mod response;
 mod openapi;
+mod response;
 
+pub use openapi::{OpenApiDocument, OperationSpec};
 pub use response::OperationResponse;
-pub use openapi::{OperationSpec, OpenApiDocument};

@@ -7,7 +7,7 @@ use woad_identity::realm::Realms;
 use woad_identity::session::LiveSession;
 use woad_identity::{Caller, csrf};
 
-use super::{CSRF_FIELD, ErrorPage, PageErrorKind, PageRenderer, render_error_page, origin};
+use super::{CSRF_FIELD, ErrorPage, PageErrorKind, PageRenderer, origin, render_error_page};
 use crate::context::RequestContext;
 use crate::cookie::{self, Cookie};
 use crate::form::{self, Form};
@@ -15,7 +15,7 @@ use crate::host::{self, RealmLookupError};
 use crate::incoming::{BodyError, IncomingRequest, Rejection};
 use crate::limits::MAX_FORM_BYTES;
 use crate::media_type::MediaType;
-use crate::route::{RouteRequirement, RequirementKind};
+use crate::route::{RequirementKind, RouteRequirement};
 use crate::services::Services;
 use crate::session_cookie;
 
@@ -44,7 +44,8 @@ pub struct PageCall {
 impl PageCall {
     async fn from_incoming(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
         let (realm, path) = resolve_realm_and_path(services, &mut incoming).await?;
-        let reject_with = |kind, incoming: &IncomingRequest| reject(services.pages.as_ref(), kind, incoming, Some(&realm));
+        let reject_with =
+            |kind, incoming: &IncomingRequest| reject(services.pages.as_ref(), kind, incoming, Some(&realm));
         let Ok(query) = incoming.query() else { return Err(reject_with(PageErrorKind::BadRequest, &incoming)) };
         let form = if incoming.parts.method == Method::POST {
             incoming.read_form().await.map_err(|error| reject_with(to_error_kind(&error), &incoming))?
@@ -63,9 +64,11 @@ impl PageCall {
     async fn confirm_session(self, services: &Services) -> Result<Self, Rejection> {
         match services.confirm_session(&self.context, &self.realm.key, self.presented_session).await {
             Ok(session) => Ok(Self { session, ..self }),
-            Err(error) => {
-                Err(render_error_page(services.pages.as_ref(), &self.error_page(PageErrorKind::Unavailable).with_store_error(error)).into())
-            }
+            Err(error) => Err(render_error_page(
+                services.pages.as_ref(),
+                &self.error_page(PageErrorKind::Unavailable).with_store_error(error),
+            )
+            .into()),
         }
     }
 
@@ -110,7 +113,8 @@ impl PageCall {
     /// When storage fails.
     pub fn has_valid_csrf_for(&self, read: &impl Read, token: &TokenHash) -> Result<bool, AbortError> {
         let Some(proof) = self.form.get(CSRF_FIELD) else { return Ok(false) };
-        Ok(origin::may_be_same_origin(&self.parts.headers, &self.realm.row) && csrf::verify_token(read, &self.realm.key, token, proof)?)
+        Ok(origin::may_be_same_origin(&self.parts.headers, &self.realm.row)
+            && csrf::verify_token(read, &self.realm.key, token, proof)?)
     }
 
     /// Creates an error page in this request's realm and language.
@@ -163,9 +167,11 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for UploadCall {
     async fn admit(state: &S, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
         let services = state.as_ref();
         let (realm, path) = resolve_realm_and_path(services, &mut incoming).await?;
-        let reject_with = |kind, incoming: &IncomingRequest| reject(services.pages.as_ref(), kind, incoming, Some(&realm));
+        let reject_with =
+            |kind, incoming: &IncomingRequest| reject(services.pages.as_ref(), kind, incoming, Some(&realm));
         let Ok(query) = incoming.query() else { return Err(reject_with(PageErrorKind::BadRequest, &incoming)) };
-        let (form, files) = incoming.read_upload().await.map_err(|error| reject_with(to_error_kind(&error), &incoming))?;
+        let (form, files) =
+            incoming.read_upload().await.map_err(|error| reject_with(to_error_kind(&error), &incoming))?;
         Ok(Self { page: PageCall::new(incoming, realm, path, query, form).confirm_session(services).await?, files })
     }
 }
@@ -183,7 +189,9 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for CsrfCheckedCall {
         let verified = services.store.view(&request, Freshness::Local, |view| call.has_valid_csrf(view)).await;
         match verified {
             Ok(verified) if verified.value => call.confirm_session(services).await.map(Self),
-            Ok(_) => Err(render_error_page(services.pages.as_ref(), &call.error_page(PageErrorKind::CsrfFailure)).into()),
+            Ok(_) => {
+                Err(render_error_page(services.pages.as_ref(), &call.error_page(PageErrorKind::CsrfFailure)).into())
+            }
             Err(error) => {
                 let page = call.error_page(PageErrorKind::Unavailable).with_store_error(error);
                 Err(render_error_page(services.pages.as_ref(), &page).into())
@@ -226,7 +234,10 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for RawParametersCall {
 }
 
 /// Returns the realm and the path parameters of a page request.
-async fn resolve_realm_and_path(services: &Services, incoming: &mut IncomingRequest) -> Result<(StoredRecord<Realms>, Vec<String>), Rejection> {
+async fn resolve_realm_and_path(
+    services: &Services,
+    incoming: &mut IncomingRequest,
+) -> Result<(StoredRecord<Realms>, Vec<String>), Rejection> {
     let pages = services.pages.as_ref();
     let realm = match host::resolve_realm(services, &incoming.context, &incoming.parts).await {
         Ok(realm) => realm,

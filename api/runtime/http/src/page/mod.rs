@@ -22,7 +22,7 @@ use crate::error::{HttpRequestError, UnavailableError};
 
 pub use call::{CsrfCheckedCall, PageCall, RawParametersCall, SessionlessCall, UploadCall};
 
-pub(crate) use origin::{may_be_same_origin, is_same_origin};
+pub(crate) use origin::{is_same_origin, may_be_same_origin};
 
 /// The form field with the CSRF token, which proves that we showed the form to this browser (see
 /// [`woad_identity::csrf`]).
@@ -66,7 +66,9 @@ pub enum PageErrorKind {
 impl From<authorize::AuthorizePageError> for PageErrorKind {
     fn from(kind: authorize::AuthorizePageError) -> Self {
         match kind {
-            authorize::AuthorizePageError::ClientMissing | authorize::AuthorizePageError::ClientUnknown => Self::UnknownClient,
+            authorize::AuthorizePageError::ClientMissing | authorize::AuthorizePageError::ClientUnknown => {
+                Self::UnknownClient
+            }
             authorize::AuthorizePageError::ClientSuspended => Self::SuspendedClient,
             authorize::AuthorizePageError::RepeatedParameter(_) => Self::BadRequest,
             authorize::AuthorizePageError::RedirectUriMissing => Self::MissingRedirectUri,
@@ -180,7 +182,9 @@ impl ErrorPage {
         self.kind = match error {
             StoreError::OutcomeUnknown { .. } => PageErrorKind::UnknownOutcome,
             StoreError::Denied(PermissionDenial::CredentialInvalid) => PageErrorKind::Stale,
-            StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked) => PageErrorKind::Forbidden,
+            StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked) => {
+                PageErrorKind::Forbidden
+            }
             StoreError::Denied(PermissionDenial::StepUpRequired) => PageErrorKind::StepUpRequired,
             _ => PageErrorKind::Unavailable,
         };

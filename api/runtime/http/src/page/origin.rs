@@ -26,7 +26,10 @@ pub(crate) fn may_be_same_origin(headers: &HeaderMap, realm: &Realm) -> bool {
 /// when there is no CSRF proof: older browsers also send no headers, or the origin `null`, for pages on other sites.
 pub(crate) fn is_same_origin(headers: &HeaderMap, realm: &Realm) -> bool {
     let same_origin = headers.get(FETCH_SITE).is_some_and(|site| site == "same-origin");
-    let origin_matches = headers.get(ORIGIN).and_then(|origin| origin.to_str().ok()).is_some_and(|origin| is_realm_origin(origin, realm));
+    let origin_matches = headers
+        .get(ORIGIN)
+        .and_then(|origin| origin.to_str().ok())
+        .is_some_and(|origin| is_realm_origin(origin, realm));
     may_be_same_origin(headers, realm) && (same_origin || origin_matches)
 }
 
@@ -62,7 +65,10 @@ mod tests {
         for (name, value) in pairs {
             headers.append(*name, HeaderValue::from_static(value));
         }
-        may_be_same_origin(&headers, &Realm { hosts: hosts.iter().map(|host| (*host).into()).collect(), ..Realm::default() })
+        may_be_same_origin(
+            &headers,
+            &Realm { hosts: hosts.iter().map(|host| (*host).into()).collect(), ..Realm::default() },
+        )
     }
 
     #[test]

@@ -6,19 +6,20 @@ use raft_store_core::{Freshness, StoreError};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
 use woad_identity::session;
 
-use super::{CsrfCheckedCall, PageCall, PageErrorKind, RawParametersCall, PlainTextRenderer, render_error_page};
+use super::{CsrfCheckedCall, PageCall, PageErrorKind, PlainTextRenderer, RawParametersCall, render_error_page};
 use crate::context::{Peer, RequestContext};
 use crate::cookie;
-use crate::error::{HttpRequestError, ErrorFormat};
+use crate::error::{ErrorFormat, HttpRequestError};
 use crate::route::{RequirementKind, Route, Routes};
 use crate::services::Services;
-use crate::testing::{ANNA, TestResponse, FORM_CONTENT_TYPE, HOST_NAME, Fixture, call, vo};
+use crate::testing::{ANNA, FORM_CONTENT_TYPE, Fixture, HOST_NAME, TestResponse, call, vo};
 
 async fn show(services: Services, call: PageCall) -> String {
     let user_name = match call.session {
         Some(hash) => {
             let request = call.context.store_request();
-            let live = services.store.view(&request, Freshness::Linearizable, |view| session::validate(view, &vo(), &hash));
+            let live =
+                services.store.view(&request, Freshness::Linearizable, |view| session::validate(view, &vo(), &hash));
             live.await.unwrap().value.map_or_else(|none| none.to_string(), |live| live.user().row.user_name.clone())
         }
         None => "nobody".to_owned(),
@@ -44,7 +45,16 @@ fn router(fixture: &Fixture) -> Router {
         .with(Route::post("/every", echo_parameters))
         .with(Route::get("/every", echo_parameters));
     let requires: Vec<_> = routes.declared().map(|(_, _, requires)| requires).collect();
-    assert_eq!(requires, [RequirementKind::Page, RequirementKind::Page, RequirementKind::CsrfCheckedForm, RequirementKind::Page, RequirementKind::Page]);
+    assert_eq!(
+        requires,
+        [
+            RequirementKind::Page,
+            RequirementKind::Page,
+            RequirementKind::CsrfCheckedForm,
+            RequirementKind::Page,
+            RequirementKind::Page
+        ]
+    );
     fixture.router(routes)
 }
 
@@ -155,7 +165,10 @@ fn error_pages_have_status_and_retry_after() {
     let rendered = render_error_page(&PlainTextRenderer, &page.clone().with_store_error(StoreError::Contended));
     assert_eq!((rendered.status().as_u16(), rendered.headers()[RETRY_AFTER].to_str().unwrap()), (503, "1"));
     let attempt = raft_store_core::AttemptId([0; 16]);
-    assert_eq!(page.clone().with_store_error(StoreError::OutcomeUnknown { attempt }).kind, PageErrorKind::UnknownOutcome);
+    assert_eq!(
+        page.clone().with_store_error(StoreError::OutcomeUnknown { attempt }).kind,
+        PageErrorKind::UnknownOutcome
+    );
     assert_eq!(render_error_page(&PlainTextRenderer, &page.with_retry_after(9)).headers()[RETRY_AFTER], "9");
     for (error, status) in [
         (PageErrorKind::UnknownClient, 400),

@@ -87,7 +87,9 @@ mod tests {
     #[test]
     fn flood_is_logged_once_per_reason() {
         let close_log = CloseLog::default();
-        let logged = [CloseReason::SourceLimit, CloseReason::SourceLimit, CloseReason::TotalLimit, CloseReason::SourceLimit].map(|reason| close_log.is_due(reason));
+        let logged =
+            [CloseReason::SourceLimit, CloseReason::SourceLimit, CloseReason::TotalLimit, CloseReason::SourceLimit]
+                .map(|reason| close_log.is_due(reason));
         assert_eq!(logged, [true, false, true, false]);
     }
 }

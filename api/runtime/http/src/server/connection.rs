@@ -16,25 +16,27 @@ use tokio_rustls::TlsAcceptor;
 use woad_admission::{ConnectionMetrics, ConnectionSlot};
 use woad_grid_certificates::handshake_rejection;
 
-use super::close_log::{CloseReason, CloseLog};
+use super::close_log::{CloseLog, CloseReason};
 use super::frame_limiter::FrameLimiter;
-use super::stall_timeout::{MinThroughput, StallTimeoutStream};
 use super::socket::AcceptedStream;
+use super::stall_timeout::{MinThroughput, StallTimeoutStream};
 use super::{RequestOrigin, TlsProvider, serve_request as answer_request};
 use crate::certificates::ClientCertChain;
 use crate::context::Peer;
 use crate::forwarded::TrustedProxies;
 use crate::limits::{
-    MIN_RESPONSE_BYTES, RESPONSE_TIMEOUT, RESPONSE_WINDOW, HANDSHAKE_TIMEOUT, HEAD_TIMEOUT, IDLE_TIMEOUT, SHUTDOWN_GRACE,
-    MAX_CONNECTION_WINDOW, MAX_ERROR_RESETS, MAX_HEADER_BYTES, MAX_HEADERS, MAX_PENDING_RESETS, MAX_SEND_BUFFER,
-    MAX_STREAM_WINDOW, MAX_STREAMS, TIMEOUT_CHECK_INTERVAL, PING_INTERVAL, PING_TIMEOUT, READ_BUFFER_BYTES, NEW_CONNECTION_AGE,
+    HANDSHAKE_TIMEOUT, HEAD_TIMEOUT, IDLE_TIMEOUT, MAX_CONNECTION_WINDOW, MAX_ERROR_RESETS, MAX_HEADER_BYTES,
+    MAX_HEADERS, MAX_PENDING_RESETS, MAX_SEND_BUFFER, MAX_STREAM_WINDOW, MAX_STREAMS, MIN_RESPONSE_BYTES,
+    NEW_CONNECTION_AGE, PING_INTERVAL, PING_TIMEOUT, READ_BUFFER_BYTES, RESPONSE_TIMEOUT, RESPONSE_WINDOW,
+    SHUTDOWN_GRACE, TIMEOUT_CHECK_INTERVAL,
 };
 use crate::load::LoadShedder;
 
 /// The ALPN identifier of HTTP/2.
 const H2: &[u8] = b"h2";
 
-const MIN_THROUGHPUT: MinThroughput = MinThroughput { idle_timeout: IDLE_TIMEOUT, bytes: MIN_RESPONSE_BYTES, window: RESPONSE_WINDOW };
+const MIN_THROUGHPUT: MinThroughput =
+    MinThroughput { idle_timeout: IDLE_TIMEOUT, bytes: MIN_RESPONSE_BYTES, window: RESPONSE_WINDOW };
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum HttpVersion {
@@ -98,8 +100,12 @@ impl Connection {
                     }
                 }
             }
-            (AcceptedStream::Tcp(stream, _), None) => self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await,
-            (AcceptedStream::Unix(stream, _), _) => self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await,
+            (AcceptedStream::Tcp(stream, _), None) => {
+                self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await
+            }
+            (AcceptedStream::Unix(stream, _), _) => {
+                self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await
+            }
         }
     }
 
@@ -111,7 +117,15 @@ impl Connection {
         let origin = RequestOrigin { peer, client_ip };
         let request_slot = Arc::clone(&slot);
         let service = service_fn(move |request| {
-            answer_request(router.clone(), origin, chain.clone(), load.clone(), proxies.clone(), request_slot.begin_request(), request)
+            answer_request(
+                router.clone(),
+                origin,
+                chain.clone(),
+                load.clone(),
+                proxies.clone(),
+                request_slot.begin_request(),
+                request,
+            )
         });
         let builder = connection_builder(version);
         let mut connection = pin!(builder.serve_connection(TokioIo::new(io), service));

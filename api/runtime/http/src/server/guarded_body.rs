@@ -49,7 +49,9 @@ impl<T: Send + Sync + 'static> HttpBody for GuardedBody<T> {
         if matches!(polled, Poll::Ready(Some(Ok(_)))) {
             (self.on_progress)(guard);
         }
-        polled.map_ok(|frame| frame.map_data(|bytes| Bytes::from_owner(GuardedBytes { bytes, _guard: Arc::clone(guard) })))
+        polled.map_ok(|frame| {
+            frame.map_data(|bytes| Bytes::from_owner(GuardedBytes { bytes, _guard: Arc::clone(guard) }))
+        })
     }
 
     fn is_end_stream(&self) -> bool {

@@ -1,16 +1,16 @@
 //! The HTTP server: TLS, HTTP/1.1 and HTTP/2, connection limits, and graceful shutdown.
 
-mod connection;
 mod close_log;
+mod connection;
 mod frame_limiter;
 mod guarded_body;
-mod stall_timeout;
+mod proxy_protocol;
 #[cfg(test)]
 mod proxy_protocol_test;
-mod proxy_protocol;
 #[cfg(test)]
 mod serve_test;
 mod socket;
+mod stall_timeout;
 
 use std::convert::Infallible;
 use std::future::Future;
@@ -34,9 +34,9 @@ use crate::certificates::ClientCertChain;
 use crate::context::{ForwardedClientIp, Peer};
 use crate::forwarded::TrustedProxies;
 use crate::limits::SHUTDOWN_ACCEPT_WINDOW;
-use crate::load::{RequestPermit, LoadShedder};
-use connection::Connection;
+use crate::load::{LoadShedder, RequestPermit};
 use close_log::CloseLog;
+use connection::Connection;
 use guarded_body::GuardedBody;
 use socket::AcceptedStream;
 
@@ -190,7 +190,8 @@ async fn serve_request(
     }
     let mut response = router.oneshot(request.map(Body::new)).await?;
     let admitted = response.extensions_mut().remove::<Arc<RequestPermit>>();
-    Ok(response.map(|body| Body::new(GuardedBody::new(body, (in_flight, admitted), |(request, _)| request.record_progress()))))
+    Ok(response
+        .map(|body| Body::new(GuardedBody::new(body, (in_flight, admitted), |(request, _)| request.record_progress()))))
 }
 
 impl AcceptedStream {

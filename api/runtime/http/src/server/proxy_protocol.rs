@@ -9,7 +9,7 @@ use proxy_header::{ParseConfig, Protocol, ProxyHeader};
 use tokio::io::AsyncReadExt as _;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
-use woad_admission::{IpNetwork, ConnectionSlot};
+use woad_admission::{ConnectionSlot, IpNetwork};
 
 use super::socket::AcceptedStream;
 use crate::limits::{MAX_PROXY_HEADER_BYTES, PROXY_HEADER_TIMEOUT};
@@ -98,7 +98,11 @@ impl ProxyProtocol {
     /// Reads the header of a new connection, if one is required. Returns the connection's slot, which from then on is
     /// attributed to the client, and the client's IP address if a proxy reported one. Returns `None` if the connection
     /// must be closed.
-    pub(super) async fn admit(&self, accepted: &mut AcceptedStream, slot: ConnectionSlot) -> Option<(ConnectionSlot, Option<IpAddr>)> {
+    pub(super) async fn admit(
+        &self,
+        accepted: &mut AcceptedStream,
+        slot: ConnectionSlot,
+    ) -> Option<(ConnectionSlot, Option<IpAddr>)> {
         let AcceptedStream::Tcp(stream, proxy) = accepted else { return Some((slot, None)) };
         if !self.proxies.iter().any(|network| network.contains(proxy.ip())) {
             return Some((slot, None));

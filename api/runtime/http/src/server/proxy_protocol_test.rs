@@ -15,7 +15,7 @@ use crate::error::ErrorFormat;
 use crate::forwarded::{ForwardedHeader, TrustedProxies};
 use crate::incoming::{IncomingRequest, Rejection};
 use crate::metrics::Metrics;
-use crate::route::{RouteRequirement, RequirementKind, Route, Routes};
+use crate::route::{RequirementKind, Route, RouteRequirement, Routes};
 
 /// Extracts the client's IP address.
 struct ClientIpCall(String);
@@ -28,8 +28,11 @@ impl RouteRequirement<()> for ClientIpCall {
 }
 
 fn router() -> Router {
-    let routes = Routes::new(ErrorFormat::OAuth)
-        .with(Route::get("/who", |(): (), ClientIpCall(client): ClientIpCall| async move { format!("client={client}") }));
+    let routes =
+        Routes::new(ErrorFormat::OAuth)
+            .with(Route::get("/who", |(): (), ClientIpCall(client): ClientIpCall| async move {
+                format!("client={client}")
+            }));
     let metrics = Metrics::register(&prometheus::Registry::new()).unwrap();
     crate::middleware::wrap(routes.into_router(()), ErrorFormat::OAuth, metrics)
 }
@@ -47,7 +50,8 @@ async fn start(proxies: &str) -> (RunningServer, ListenerConfig) {
 }
 
 const REQUEST: &str = "GET /who HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n";
-const FORWARDED_REQUEST: &str = "GET /who HTTP/1.1\r\nhost: a\r\nx-forwarded-for: 198.51.100.7\r\nconnection: close\r\n\r\n";
+const FORWARDED_REQUEST: &str =
+    "GET /who HTTP/1.1\r\nhost: a\r\nx-forwarded-for: 198.51.100.7\r\nconnection: close\r\n\r\n";
 const LOCAL_HEADER: &str = "\r\n\r\n\0\r\nQUIT\n\x20\0\0\0";
 
 #[tokio::test]
@@ -93,7 +97,8 @@ async fn untrusted_peer_cannot_set_the_client_ip() {
 async fn proxy_without_header_is_disconnected_and_counted() {
     let (server, limits) = start("127.0.0.1").await;
     let counted = || {
-        let families = limits.connection_limiter.metrics().collectors().into_iter().flat_map(|collector| collector.collect());
+        let families =
+            limits.connection_limiter.metrics().collectors().into_iter().flat_map(|collector| collector.collect());
         let all: Vec<_> = families.filter(|family| family.name() == "woad_connections_closed_total").collect();
         let metrics = all.iter().flat_map(MetricFamily::get_metric);
         let ours = metrics.filter(|metric| metric.get_label().iter().any(|label| label.value() == "proxy_protocol"));

@@ -11,11 +11,11 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::oneshot;
 use woad_admission::{ConnectionCaps, ConnectionLimiter, ConnectionMetrics};
 
-use super::{ListenerConfig, ListenSocket, TlsProvider, serve};
+use super::{ListenSocket, ListenerConfig, TlsProvider, serve};
 use crate::error::ErrorFormat;
 use crate::incoming::{IncomingRequest, Rejection};
 use crate::metrics::Metrics;
-use crate::route::{RouteRequirement, RequirementKind, Route, Routes};
+use crate::route::{RequirementKind, Route, RouteRequirement, Routes};
 
 /// Requires a form.
 struct FormCall;

@@ -36,7 +36,12 @@ struct WriteBacklog {
 
 impl<I> StallTimeoutStream<I> {
     pub(super) fn new(io: I, min_throughput: MinThroughput) -> Self {
-        Self { io, min_throughput, idle_timer: Box::pin(tokio::time::sleep(min_throughput.idle_timeout)), backlog: None }
+        Self {
+            io,
+            min_throughput,
+            idle_timer: Box::pin(tokio::time::sleep(min_throughput.idle_timeout)),
+            backlog: None,
+        }
     }
 
     fn reset_idle_timer(&mut self) {
@@ -133,7 +138,10 @@ mod tests {
     #[tokio::test]
     async fn a_silent_stream_times_out() {
         let (ours, mut theirs) = tokio::io::duplex(64);
-        let mut ours = StallTimeoutStream::new(ours, MinThroughput { idle_timeout: Duration::from_millis(50), bytes: 1, window: LONG });
+        let mut ours = StallTimeoutStream::new(
+            ours,
+            MinThroughput { idle_timeout: Duration::from_millis(50), bytes: 1, window: LONG },
+        );
         theirs.write_all(b"x").await.unwrap();
         assert_eq!(ours.read_u8().await.unwrap(), b'x');
         assert_eq!(ours.read_u8().await.unwrap_err().kind(), io::ErrorKind::TimedOut);
@@ -142,7 +150,10 @@ mod tests {
     /// Writes 10 000 bytes with a minimum of 500 bytes per 100 ms, to a reader that reads `bytes` every 10 ms.
     async fn write_to_slow_reader(bytes: usize) -> io::Result<()> {
         let (ours, mut theirs) = tokio::io::duplex(64);
-        let mut ours = StallTimeoutStream::new(ours, MinThroughput { idle_timeout: LONG, bytes: 500, window: Duration::from_millis(100) });
+        let mut ours = StallTimeoutStream::new(
+            ours,
+            MinThroughput { idle_timeout: LONG, bytes: 500, window: Duration::from_millis(100) },
+        );
         let reader = tokio::spawn(async move {
             let mut buffer = vec![0; bytes];
             while theirs.read_exact(&mut buffer).await.is_ok() {

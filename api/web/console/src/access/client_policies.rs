@@ -5,19 +5,22 @@ use axum::response::Response;
 use woad_authorization::policy::{self, PolicyChange, PolicySetFiles, PolicyVersionView};
 use woad_authorization::report::{PolicySimulation, ReportTable};
 use woad_http::Services;
-use woad_http::run_blocking;
 use woad_http::page::PageCall;
+use woad_http::run_blocking;
 use woad_identity::DomainError;
 use woad_identity::access::Permission;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, time_format};
+use woad_ui::{time_format, urls};
 
 use super::list::{AccessTab, tabs};
-use crate::panel::{self, ActionButton, TableCell, PanelForm, Panel, Part, optional_input, required_input, field_value, build_table, checkbox_input};
+use crate::panel::{
+    self, ActionButton, Panel, PanelForm, Part, TableCell, build_table, checkbox_input, field_value, optional_input,
+    required_input,
+};
 
 const PATH: &str = "/access/policies";
 /// The files that the form edits: suffix, default file name, form field, and the message keys of label and hint.
@@ -49,9 +52,9 @@ async fn render_list(visitor: &AuthenticatedRequest, errors: FormErrors) -> Resu
     let mut parts =
         match panel::query(visitor, |view| policy::list_applications(view, visitor.realm(), &visitor.caller)).await? {
             Ok(all) => {
-                let rows = all
-                    .iter()
-                    .map(|(id, version)| vec![TableCell::link(id.as_str(), href(id.as_str())), version.to_string().into()]);
+                let rows = all.iter().map(|(id, version)| {
+                    vec![TableCell::link(id.as_str(), href(id.as_str())), version.to_string().into()]
+                });
                 build_table(lang, &["column-client-id", "app-policies-version"], rows)
             }
             Err(error) => vec![Part::Warning(panel::error_message(lang, &error))],
@@ -62,21 +65,37 @@ async fn render_list(visitor: &AuthenticatedRequest, errors: FormErrors) -> Resu
         "panel-show",
     )));
     let (title, notes) = (lang.text("app-policies-title"), vec![lang.text("app-policies-intro")]);
-    Panel { title, tabs: tabs(lang, AccessTab::CedarPolicies), notes, action: PATH.to_owned(), parts, faults: errors, ..Panel::default() }
-        .render(visitor, MenuSection::Access)
-        .await
+    Panel {
+        title,
+        tabs: tabs(lang, AccessTab::CedarPolicies),
+        notes,
+        action: PATH.to_owned(),
+        parts,
+        faults: errors,
+        ..Panel::default()
+    }
+    .render(visitor, MenuSection::Access)
+    .await
 }
 
-async fn render(visitor: &AuthenticatedRequest, id: &str, trial_result: Option<ReportTable>, errors: FormErrors) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    id: &str,
+    trial_result: Option<ReportTable>,
+    errors: FormErrors,
+) -> Result<Response, PageError> {
     let (lang, realm, caller) = (visitor.lang(), visitor.realm(), &visitor.caller);
     let found = panel::query(visitor, |view| {
         Ok((PolicySetFiles::read(view, realm, id, None, caller)?, policy::list_versions(view, realm, id, caller)?))
     });
     let (stored, versions) = match found.await? {
         Ok(found) => found,
-        Err(error) => return render_list(visitor, FormErrors::single("application", panel::error_message(lang, &error))).await,
+        Err(error) => {
+            return render_list(visitor, FormErrors::single("application", panel::error_message(lang, &error))).await;
+        }
     };
-    let (can_manage, mut parts) = (visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?, Vec::new());
+    let (can_manage, mut parts) =
+        (visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?, Vec::new());
     if let Some(trial_result) = trial_result {
         parts.extend([Part::Heading(lang.text("app-policies-tried"))].into_iter().chain(panel::render_table(
             lang,
@@ -91,7 +110,8 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, trial_result: Option<R
         let texts = FILES.map(|(suffix, _, field, keys)| {
             optional_input(lang, field, keys, find_file(&stored, suffix).map_or("", |(_, text)| text))
         });
-        let all = texts.into_iter().chain([checkbox_input(lang, "dry-run", ["app-policies-dry-run", ""], false)]).collect();
+        let all =
+            texts.into_iter().chain([checkbox_input(lang, "dry-run", ["app-policies-dry-run", ""], false)]).collect();
         parts.push(Part::Form(
             PanelForm::post(visitor, "save", all, "panel-save").with_hidden("name", id).with_hidden("version", base),
         ));
@@ -106,7 +126,8 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, trial_result: Option<R
         let (number, now) = (version.version.to_string(), stored.version.to_string());
         let back = ActionButton::new(lang.text("app-policies-back"), "rollback", id)
             .with_target(&number, &[("to", &number), ("version", &now)]);
-        let buttons = TableCell::buttons((can_manage && version.version != stored.version).then_some(back).into_iter().collect());
+        let buttons =
+            TableCell::buttons((can_manage && version.version != stored.version).then_some(back).into_iter().collect());
         vec![
             number.into(),
             time_format::format_date_time(lang, version.saved_ms).words.into(),
@@ -136,12 +157,18 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 }
 
 /// Saves the submitted policies, or runs them as a dry run.
-async fn apply(visitor: &AuthenticatedRequest, id: &str) -> Result<Result<Option<ReportTable>, DomainError>, PageError> {
+async fn apply(
+    visitor: &AuthenticatedRequest,
+    id: &str,
+) -> Result<Result<Option<ReportTable>, DomainError>, PageError> {
     let (realm, caller, number) = (visitor.realm(), &visitor.caller, |name| field_value(visitor, name).parse().ok());
     let loaded = panel::query(visitor, |view| {
         visitor.authorize_read(view, Permission::Administer)?;
-        let mut change =
-            PolicyChange { if_version: number("version").or(Some(0)), from_version: number("to"), ..PolicyChange::default() };
+        let mut change = PolicyChange {
+            if_version: number("version").or(Some(0)),
+            from_version: number("to"),
+            ..PolicyChange::default()
+        };
         let before = PolicySetFiles::read_for_change(view, realm, id, &change, caller)?;
         for (suffix, default_name, field, _) in FILES.iter().filter(|_| change.from_version.is_none()) {
             let name = find_file(&before[0], suffix).map_or(*default_name, |(name, _)| name);
@@ -174,7 +201,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     match apply(&visitor, id).await? {
         Ok(None) => visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("panel-saved"))).await,
         Ok(trial_result) => render(&visitor, id, trial_result, FormErrors::empty()).await,
-        Err(error) if action == "rollback" => visitor.redirect_with_outcome(&href(id), panel::to_outcome(lang, Err(error))).await,
+        Err(error) if action == "rollback" => {
+            visitor.redirect_with_outcome(&href(id), panel::to_outcome(lang, Err(error))).await
+        }
         Err(error) => {
             // An error message starts with the name of the file that caused it.
             let text = error.to_string();

@@ -10,15 +10,17 @@ use woad_http::page::PageErrorKind;
 use woad_identity::access::Permission;
 use woad_identity::group::MembershipPeriod;
 use woad_identity::references::ReferenceTarget;
-use woad_ui::urls;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::urls;
 
-use super::client_roles::{LIST_PATH, parse_fields, href, build_inputs};
-use crate::panel::{self, ActionButton, TableCell, PanelForm, Panel, Part, cell_text, optional_value, optional_input, field_value};
+use super::client_roles::{LIST_PATH, build_inputs, href, parse_fields};
+use crate::panel::{
+    self, ActionButton, Panel, PanelForm, Part, TableCell, cell_text, field_value, optional_input, optional_value,
+};
 use crate::referrers::DeletionNotice;
 
 const PATH: &str = "/access/role";
@@ -46,7 +48,8 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
             let [kind, id, grantee] = ["holder", "id", "name"].map(|column| cell_text(&holders, row, column));
             let field = if kind == "user" { "user" } else { "group" };
             TableCell::buttons(vec![
-                ActionButton::new(lang.text("app-roles-withdraw"), "withdraw", name).with_target(&grantee, &[(field, &id)]),
+                ActionButton::new(lang.text("app-roles-withdraw"), "withdraw", name)
+                    .with_target(&grantee, &[(field, &id)]),
             ])
         };
         parts.extend(panel::render_table(lang, &holders, &["role"], can_manage.then_some(&revoke_button)));
@@ -63,7 +66,10 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
             Part::Heading(lang.text("app-roles-give")),
             Part::Form(PanelForm::post(visitor, "grant", grantee, "app-roles-give").with_hidden("name", name)),
             Part::Heading(lang.text("panel-settings")),
-            Part::Form(PanelForm::post(visitor, "define", build_inputs(lang, &role_view.fields), "panel-save").with_hidden("name", name)),
+            Part::Form(
+                PanelForm::post(visitor, "define", build_inputs(lang, &role_view.fields), "panel-save")
+                    .with_hidden("name", name),
+            ),
             Part::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", name)]),
         ]);
     }
@@ -108,8 +114,10 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let result = match panel::submitted_action(&visitor) {
         "grant" => grant(&visitor, name).await?,
         "define" => {
-            match panel::transact(&visitor, |tx| role::define(tx, realm, &role::parse_name(name)?, &parse_fields(&visitor), caller))
-                .await?
+            match panel::transact(&visitor, |tx| {
+                role::define(tx, realm, &role::parse_name(name)?, &parse_fields(&visitor), caller)
+            })
+            .await?
             {
                 Ok(()) => Ok(FlashMessage::success(lang.text("panel-saved"))),
                 Err(error) => Err(FormErrors::single("lines-includes", panel::error_message(lang, &error))),
@@ -117,13 +125,15 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }
         "withdraw" => {
             let result = panel::transact(&visitor, |tx| {
-                let grantee = resolve_holder(tx, realm, (visitor.form().get("user"), visitor.form().get("group")), caller)?;
+                let grantee =
+                    resolve_holder(tx, realm, (visitor.form().get("user"), visitor.form().get("group")), caller)?;
                 role::revoke(tx, realm, (&role::parse_name(name)?, grantee), caller)
             });
             Ok(panel::to_outcome(lang, result.await?))
         }
         "delete" if visitor.has_confirmed(name) => {
-            let result = panel::transact(&visitor, |tx| role::delete(tx, realm, &role::parse_name(name)?, caller)).await?;
+            let result =
+                panel::transact(&visitor, |tx| role::delete(tx, realm, &role::parse_name(name)?, caller)).await?;
             return visitor.redirect_with_outcome(LIST_PATH, panel::to_outcome(lang, result)).await;
         }
         "delete" => {

@@ -6,17 +6,20 @@ use woad_authorization::role::{self, RoleProposalView, RoleSettings};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Permission;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, time_format};
+use woad_ui::{time_format, urls};
 
 use super::list::{AccessTab, tabs};
-use crate::panel::{self, ActionButton, TableCell, PanelForm, Panel, Part, optional_input, required_input, field_value, build_table, checkbox_input};
+use crate::panel::{
+    self, ActionButton, Panel, PanelForm, Part, TableCell, build_table, checkbox_input, field_value, optional_input,
+    required_input,
+};
 
 pub(super) const LIST_PATH: &str = "/access/roles";
 
@@ -29,21 +32,29 @@ pub(super) fn href(role: &str) -> String {
 pub(super) fn build_inputs(lang: Lang, fields: &RoleSettings) -> Vec<FormInput> {
     vec![
         optional_input(lang, "description", ["app-roles-description", ""], &fields.description),
-        optional_input(lang, "lines-includes", ["app-roles-includes", "app-roles-includes-hint"], fields.includes.join("\n")),
+        optional_input(
+            lang,
+            "lines-includes",
+            ["app-roles-includes", "app-roles-includes-hint"],
+            fields.includes.join("\n"),
+        ),
         checkbox_input(lang, "approval", ["app-roles-approval", "app-roles-approval-hint"], fields.needs_approval),
     ]
 }
 
 /// Parses the role definition from the submitted form.
 pub(super) fn parse_fields(visitor: &AuthenticatedRequest) -> RoleSettings {
-    let (description, includes) = (field_value(visitor, "description").to_owned(), panel::field_lines(visitor, "lines-includes"));
+    let (description, includes) =
+        (field_value(visitor, "description").to_owned(), panel::field_lines(visitor, "lines-includes"));
     RoleSettings { description, includes, needs_approval: visitor.form().has("approval") }
 }
 
 fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<TableCell> {
     let (grantee, proposal_expiry) = (format!("{} {}", item.role, item.user_name), item.expires_ms.to_string());
-    let button =
-        |(key, action)| ActionButton::new(lang.text(key), action, &item.role).with_target(&grantee, &[("user", &item.user), ("seen", &proposal_expiry)]);
+    let button = |(key, action)| {
+        ActionButton::new(lang.text(key), action, &item.role)
+            .with_target(&grantee, &[("user", &item.user), ("seen", &proposal_expiry)])
+    };
     let buttons = [("app-roles-approve", "approve"), ("app-roles-turn-down", "turn-down")]
         .into_iter()
         .filter(|_| can_manage)
@@ -64,7 +75,8 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         let roles = role::list(view, realm, Some(client_filter).filter(|id| !id.is_empty()), &visitor.caller)?;
         Ok((roles, role::list_proposals(view, realm, &visitor.caller)?))
     });
-    let (can_manage, mut parts) = (visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?, Vec::new());
+    let (can_manage, mut parts) =
+        (visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?, Vec::new());
     match found.await? {
         Ok((roles, proposals)) => {
             let row = |item: &role::ApplicationRoleView| {
@@ -87,9 +99,14 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
                 )));
             }
             if !proposals.is_empty() {
-                let headers = ["column-role", "column-user-name", "column-ends", "app-roles-proposed-by", "column-step"];
+                let headers =
+                    ["column-role", "column-user-name", "column-ends", "app-roles-proposed-by", "column-step"];
                 parts.push(Part::Heading(lang.text("app-roles-waiting")));
-                parts.extend(build_table(lang, &headers, proposals.iter().map(|item| proposal_row(lang, item, can_manage))));
+                parts.extend(build_table(
+                    lang,
+                    &headers,
+                    proposals.iter().map(|item| proposal_row(lang, item, can_manage)),
+                ));
             }
         }
         Err(error) => parts.push(Part::Warning(panel::error_message(lang, &error))),
@@ -108,9 +125,17 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         ]);
     }
     let (title, notes) = (lang.text("app-roles-title"), vec![lang.text("app-roles-intro")]);
-    Panel { title, tabs: tabs(lang, AccessTab::ClientRoles), notes, action: LIST_PATH.to_owned(), parts, faults: errors, ..Panel::default() }
-        .render(visitor, MenuSection::Access)
-        .await
+    Panel {
+        title,
+        tabs: tabs(lang, AccessTab::ClientRoles),
+        notes,
+        action: LIST_PATH.to_owned(),
+        parts,
+        faults: errors,
+        ..Panel::default()
+    }
+    .render(visitor, MenuSection::Access)
+    .await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -129,7 +154,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             is_new.then(|| role::define(tx, realm, &role_name, &parse_fields(&visitor), caller)).transpose()
         });
         return match created.await? {
-            Ok(Some(())) => visitor.redirect_with_outcome(&href(name), FlashMessage::success(lang.text("panel-saved"))).await,
+            Ok(Some(())) => {
+                visitor.redirect_with_outcome(&href(name), FlashMessage::success(lang.text("panel-saved"))).await
+            }
             Ok(None) => render(&visitor, FormErrors::single("name", lang.text("panel-exists"))).await,
             Err(error) => render(&visitor, FormErrors::single("name", panel::error_message(lang, &error))).await,
         };
@@ -138,7 +165,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render(&visitor, FormErrors::empty()).await;
     }
     let result = panel::transact(&visitor, |tx| {
-        let (role_name, grantee) = (role::parse_name(name)?, resolve_holder(tx, realm, (Some(field_value(&visitor, "user")), None), caller)?);
+        let (role_name, grantee) =
+            (role::parse_name(name)?, resolve_holder(tx, realm, (Some(field_value(&visitor, "user")), None), caller)?);
         // Approve only the proposal that the approver was shown.
         let proposal_expiry = Some(field_value(&visitor, "seen").parse().unwrap_or_default());
         if action == "approve" {

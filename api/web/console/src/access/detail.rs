@@ -9,14 +9,14 @@ use raft_store_core::{AbortError, View};
 use woad_http::Form;
 use woad_http::page::PageErrorKind;
 use woad_identity::access::Permission;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::input::FormInput;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::page;
 use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 
 use crate::groups;
 

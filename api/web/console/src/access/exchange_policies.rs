@@ -9,16 +9,18 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
 use woad_identity::access::ReadAccess;
-use woad_identity::exchange::policy::{ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule, ClientSelector};
+use woad_identity::exchange::policy::{
+    ClientSelector, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule,
+};
 use woad_identity::policy::PolicyRule;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::error::PageError;
-use woad_ui::html::{escape_text, message_with_html, isolate};
+use woad_ui::html::{escape_text, isolate, message_with_html};
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::list::{self, ListConfig, ListRow, AccessTab};
-use super::html::{code_html, strip_html, format_scopes, user_text_html};
+use super::html::{code_html, format_scopes, strip_html, user_text_html};
+use super::list::{self, AccessTab, ListConfig, ListRow};
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::ExchangePolicies,
@@ -39,23 +41,39 @@ pub(super) fn href(id: ExchangePolicyId) -> String {
 
 /// Returns a client's name as HTML, or its ID if the client was deleted.
 fn client_name_html(reader: ReadAccess<'_, impl Read>, id: &ClientId) -> Result<String, AbortError> {
-    Ok(isolate(&reader.client(id)?.map_or_else(|| id.to_string(), |client| client_summary::display_name(&client).to_owned())))
+    Ok(isolate(
+        &reader.client(id)?.map_or_else(|| id.to_string(), |client| client_summary::display_name(&client).to_owned()),
+    ))
 }
 
 /// Describes a policy as an HTML sentence, without its scopes.
-pub(super) fn describe(lang: Lang, reader: ReadAccess<'_, impl Read>, fields: &ExchangePolicyFields) -> Result<String, AbortError> {
+pub(super) fn describe(
+    lang: Lang,
+    reader: ReadAccess<'_, impl Read>,
+    fields: &ExchangePolicyFields,
+) -> Result<String, AbortError> {
     let (key, to) = match (&fields.destination, fields.rule) {
         (ClientSelector::Any, PolicyRule::Permit) => ("rules-of-access-exchange-all-may", String::new()),
         (ClientSelector::Any, PolicyRule::Deny) => ("rules-of-access-exchange-all-not", String::new()),
-        (ClientSelector::ById(id), PolicyRule::Permit) => ("rules-of-access-exchange-one-may", client_name_html(reader, id)?),
-        (ClientSelector::ById(id), PolicyRule::Deny) => ("rules-of-access-exchange-one-not", client_name_html(reader, id)?),
-        (ClientSelector::ByScope(scope), PolicyRule::Permit) => ("rules-of-access-exchange-with-may", code_html(scope.as_str())),
-        (ClientSelector::ByScope(scope), PolicyRule::Deny) => ("rules-of-access-exchange-with-not", code_html(scope.as_str())),
+        (ClientSelector::ById(id), PolicyRule::Permit) => {
+            ("rules-of-access-exchange-one-may", client_name_html(reader, id)?)
+        }
+        (ClientSelector::ById(id), PolicyRule::Deny) => {
+            ("rules-of-access-exchange-one-not", client_name_html(reader, id)?)
+        }
+        (ClientSelector::ByScope(scope), PolicyRule::Permit) => {
+            ("rules-of-access-exchange-with-may", code_html(scope.as_str()))
+        }
+        (ClientSelector::ByScope(scope), PolicyRule::Deny) => {
+            ("rules-of-access-exchange-with-not", code_html(scope.as_str()))
+        }
     };
     let from = match &fields.origin {
         ClientSelector::Any => escape_text(&lang.text("rules-of-access-exchange-any")),
         ClientSelector::ById(id) => client_name_html(reader, id)?,
-        ClientSelector::ByScope(scope) => message_with_html(lang, "rules-of-access-exchange-with", &[("scope", code_html(scope.as_str()))]).0,
+        ClientSelector::ByScope(scope) => {
+            message_with_html(lang, "rules-of-access-exchange-with", &[("scope", code_html(scope.as_str()))]).0
+        }
     };
     Ok(message_with_html(lang, key, &[("from", from), ("to", to)]).0)
 }
@@ -73,7 +91,9 @@ pub(super) fn describe_scopes(lang: Lang, fields: &ExchangePolicyFields) -> Vec<
     match (fields.scopes.is_empty(), only) {
         (true, _) => Vec::new(),
         (false, None) => nothing(),
-        (false, Some(only)) => std::iter::once(only).chain(describe_rule(PolicyRule::Deny, "rules-of-access-exchange-but")).collect(),
+        (false, Some(only)) => {
+            std::iter::once(only).chain(describe_rule(PolicyRule::Deny, "rules-of-access-exchange-but")).collect()
+        }
     }
 }
 

@@ -8,26 +8,30 @@ use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::access::Permission;
 use woad_identity::exchange::policy::{
-    self, CreateExchangePolicyError, ExchangePolicyFields, ExchangePolicyId, InvalidExchangePolicyError, ScopeRule, ClientSelector,
+    self, ClientSelector, CreateExchangePolicyError, ExchangePolicyFields, ExchangePolicyId,
+    InvalidExchangePolicyError, ScopeRule,
 };
 use woad_identity::policy::{MatchingPolicy, PolicyRule};
 use woad_identity::scope::Scope;
 use woad_identity::text::trim;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::escape_text;
-use woad_ui::input::{InputChoice, FormInput};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::input::{FormInput, InputChoice};
+use woad_ui::menu::MenuSection;
 
-use super::exchange_policies::{href, describe_scopes, describe};
-use super::lookup::{self, NameMatch, with_candidates};
-use super::scope_policy_form::{MATCHING, NOTE, RULE, SCOPES, PolicyFormError, scope_error_message, note_input, rule_input, scope_inputs, parse_scopes};
 use super::detail::{self, DetailView, submitted_form, with_undo_fields};
+use super::exchange_policies::{describe, describe_scopes, href};
 use super::html::{strip_html, user_text_html};
+use super::lookup::{self, NameMatch, with_candidates};
+use super::scope_policy_form::{
+    MATCHING, NOTE, PolicyFormError, RULE, SCOPES, note_input, parse_scopes, rule_input, scope_error_message,
+    scope_inputs,
+};
 
 const NEW_PATH: &str = "/access/exchange/new";
 const LIST_LINK: (&str, &str) = ("/access/exchange", "rules-of-access-back");
@@ -51,7 +55,8 @@ fn to_form_fields(fields: &ExchangePolicyFields) -> Vec<(&'static str, String)> 
         ClientSelector::ById(id) => (by_id, id.to_string()),
         ClientSelector::ByScope(scope) => (by_scope, scope.as_str().to_owned()),
     };
-    let rules = fields.scopes.iter().map(|item| format!("{} {} {}", item.rule.name(), item.matching.name(), item.scope));
+    let rules =
+        fields.scopes.iter().map(|item| format!("{} {} {}", item.rule.name(), item.matching.name(), item.scope));
     vec![
         (RULE, fields.rule.name().to_owned()),
         side(&fields.destination, TO, TO_SCOPE),
@@ -78,7 +83,11 @@ fn parse_scope_rules(form: &Form) -> Vec<ScopeRule> {
 
 /// Resolves the clients that one side of the form selects. The inner `Err` holds the candidates if the input is
 /// ambiguous.
-async fn resolve_clients(visitor: &AuthenticatedRequest, by_id: &str, by_scope: &str) -> Result<Result<ClientSelector, Vec<InputChoice>>, PageError> {
+async fn resolve_clients(
+    visitor: &AuthenticatedRequest,
+    by_id: &str,
+    by_scope: &str,
+) -> Result<Result<ClientSelector, Vec<InputChoice>>, PageError> {
     let form = visitor.form();
     if let Some(scope) = form.get(by_scope).and_then(|scope| Scope::parse(scope).ok()) {
         return Ok(Ok(ClientSelector::ByScope(scope)));
@@ -94,7 +103,9 @@ async fn resolve_clients(visitor: &AuthenticatedRequest, by_id: &str, by_scope: 
 }
 
 /// Parses the policy from the form, or returns the errors for each side.
-async fn parse_form(visitor: &AuthenticatedRequest) -> Result<Result<ExchangePolicyFields, [PolicyFormError; 2]>, PageError> {
+async fn parse_form(
+    visitor: &AuthenticatedRequest,
+) -> Result<Result<ExchangePolicyFields, [PolicyFormError; 2]>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let (to, from) = (resolve_clients(visitor, TO, TO_SCOPE).await?, resolve_clients(visitor, FROM, FROM_SCOPE).await?);
     let rule = form.get(RULE).and_then(PolicyRule::from_name);
@@ -109,7 +120,12 @@ async fn parse_form(visitor: &AuthenticatedRequest) -> Result<Result<ExchangePol
     }
     let to_error = |field: &'static str, selector: Result<ClientSelector, Vec<InputChoice>>| {
         let Err(choices) = selector else { return PolicyFormError::default() };
-        let message = lookup::unresolved_message(lang, lookup::submitted_name(form, field), &choices, "rules-of-access-no-application");
+        let message = lookup::unresolved_message(
+            lang,
+            lookup::submitted_name(form, field),
+            &choices,
+            "rules-of-access-no-application",
+        );
         PolicyFormError { faults: FormErrors::single(field, message), choices }
     };
     let (mut to, from) = (to_error(TO, to), to_error(FROM, from));
@@ -123,11 +139,16 @@ fn to_form_errors(lang: Lang, fields: &ExchangePolicyFields, error: &CreateExcha
     let (field, key) = match error {
         CreateExchangePolicyError::ClientNotFound(id) => {
             let field = if fields.destination == ClientSelector::ById(id.clone()) { TO } else { FROM };
-            return FormErrors::single(field, lookup::unresolved_message(lang, id.as_str(), &[], "rules-of-access-no-application"));
+            return FormErrors::single(
+                field,
+                lookup::unresolved_message(lang, id.as_str(), &[], "rules-of-access-no-application"),
+            );
         }
         CreateExchangePolicyError::Duplicate(_) => (TO, "rules-of-access-same"),
         CreateExchangePolicyError::TooMany => (TO, "rules-of-access-too-many"),
-        CreateExchangePolicyError::Invalid(InvalidExchangePolicyError::Description(_)) => (NOTE, "rules-of-access-bad-note"),
+        CreateExchangePolicyError::Invalid(InvalidExchangePolicyError::Description(_)) => {
+            (NOTE, "rules-of-access-bad-note")
+        }
         CreateExchangePolicyError::Invalid(InvalidExchangePolicyError::TooManyRules) => {
             (SCOPES, "rules-of-access-too-many-scopes")
         }
@@ -156,7 +177,11 @@ fn build_inputs(lang: Lang, form: &Form, [to, from]: ClientCandidates) -> Vec<Fo
     std::iter::once(rule).chain(to).chain(from).chain(others).collect()
 }
 
-async fn render_new(visitor: &AuthenticatedRequest, errors: FormErrors, choices: ClientCandidates) -> Result<Response, PageError> {
+async fn render_new(
+    visitor: &AuthenticatedRequest,
+    errors: FormErrors,
+    choices: ClientCandidates,
+) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), submitted_form(visitor));
     let detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
@@ -197,7 +222,8 @@ async fn redirect_not_found(visitor: &AuthenticatedRequest) -> Result<Response, 
 }
 
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
-    render_new(&AuthenticatedRequest::for_page(services, call).await?, FormErrors::empty(), ClientCandidates::default()).await
+    render_new(&AuthenticatedRequest::for_page(services, call).await?, FormErrors::empty(), ClientCandidates::default())
+        .await
 }
 
 pub(super) async fn create(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -217,11 +243,20 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     let created = visitor.transact(|tx| policy::create(tx, visitor.realm(), &fields, &visitor.caller)).await?;
     let id = match created {
         Ok((id, _)) => id,
-        Err(error) => return render_new(&visitor, to_form_errors(lang, &fields, &error), ClientCandidates::default()).await,
+        Err(error) => {
+            return render_new(&visitor, to_form_errors(lang, &fields, &error), ClientCandidates::default()).await;
+        }
     };
-    let Some((sentence, revision, _)) = load_policy(&visitor, id).await? else { return redirect_not_found(&visitor).await };
+    let Some((sentence, revision, _)) = load_policy(&visitor, id).await? else {
+        return redirect_not_found(&visitor).await;
+    };
     let outcome = FlashMessage::success(lang.with("rules-of-access-done", "rule", strip_html(&sentence)));
-    visitor.redirect_with_outcome(LIST_LINK.0, with_undo_fields(outcome, &href(id), &[("act", "delete".to_owned()), ("sure", revision)])).await
+    visitor
+        .redirect_with_outcome(
+            LIST_LINK.0,
+            with_undo_fields(outcome, &href(id), &[("act", "delete".to_owned()), ("sure", revision)]),
+        )
+        .await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -246,7 +281,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 pub(super) async fn delete(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let (id, lang) = (path_id(&visitor)?, visitor.lang());
-    let Some((sentence, confirmation, fields)) = load_policy(&visitor, id).await? else { return redirect_not_found(&visitor).await };
+    let Some((sentence, confirmation, fields)) = load_policy(&visitor, id).await? else {
+        return redirect_not_found(&visitor).await;
+    };
     if visitor.is_redisplay() || !visitor.has_confirmed(&confirmation) {
         let effect = match fields.rule {
             PolicyRule::Permit => "rules-of-access-exchange-delete-may",

@@ -9,31 +9,32 @@ use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::client::{Client, Clients, GrantType};
 use woad_identity::access_blocker::AccessBlocker;
+use woad_identity::client::{Client, Clients, GrantType};
 use woad_identity::policy::PolicyId;
 use woad_identity::realm;
 use woad_identity::scope::{ScopeList, ScopeRequestError};
 use woad_identity::token::{
-    ScopeDropReason, TokenExplanation, ScopeGrantReason, IssueTokenError, PreviewRequest, ScopeExplanation, ScopeVerdict, explain,
+    IssueTokenError, PreviewRequest, ScopeDropReason, ScopeExplanation, ScopeGrantReason, ScopeVerdict,
+    TokenExplanation, explain,
 };
 use woad_identity::user::Users;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
-use woad_ui::html::{message_with_html, isolate};
-use woad_ui::input::{InputChoice, FormInput};
+use woad_ui::html::{isolate, message_with_html};
+use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice};
+use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::lookup::{self, NameMatch, with_candidates};
-use super::list::{AccessTab, TabLink, tabs};
-use super::scope_policies::href;
-use super::policy_text;
 use super::html::code_html;
+use super::list::{AccessTab, TabLink, tabs};
+use super::lookup::{self, NameMatch, with_candidates};
+use super::policy_text;
+use super::scope_policies::href;
 
 const USER: &str = "person";
 const CLIENT: &str = "application";
@@ -105,11 +106,20 @@ fn denial_message(lang: Lang, error: &IssueTokenError, for_user: bool) -> Option
 /// Returns a policy's description as a link to its page.
 fn policy_link(lang: Lang, reader: ReadAccess<'_, impl Read>, id: PolicyId) -> Result<String, AbortError> {
     let Some(policy) = reader.policy(id)? else { return Ok(String::new()) };
-    Ok(format!("<a href=\"{}\">{}</a>", href(id), policy_text::describe_policy(lang, reader, &policy.row.to_fields()?)?))
+    Ok(format!(
+        "<a href=\"{}\">{}</a>",
+        href(id),
+        policy_text::describe_policy(lang, reader, &policy.row.to_fields()?)?
+    ))
 }
 
 /// Describes the verdict on one scope as a sentence.
-fn describe_verdict(lang: Lang, reader: ReadAccess<'_, impl Read>, name: &str, explained: &ScopeExplanation) -> Result<Safe<String>, AbortError> {
+fn describe_verdict(
+    lang: Lang,
+    reader: ReadAccess<'_, impl Read>,
+    name: &str,
+    explained: &ScopeExplanation,
+) -> Result<Safe<String>, AbortError> {
     let scope = ("scope", code_html(explained.scope.as_str()));
     let (key, by) = match &explained.verdict {
         ScopeVerdict::Granted(ScopeGrantReason::Policy(by)) => ("rules-of-access-why-yes-rule", Some(by)),
@@ -119,9 +129,8 @@ fn describe_verdict(lang: Lang, reader: ReadAccess<'_, impl Read>, name: &str, e
         ScopeVerdict::Dropped(ScopeDropReason::NoPolicy) => ("rules-of-access-why-unruled", None),
         ScopeVerdict::Dropped(ScopeDropReason::OwnerInactive) => ("rules-of-access-why-owners-scope", None),
         ScopeVerdict::Dropped(ScopeDropReason::MissingRole) => ("rules-of-access-why-role", None),
-        ScopeVerdict::Dropped(ScopeDropReason::NoLongerHeldByClient) | ScopeVerdict::Rejected(ScopeRequestError::NotAllowed(_)) => {
-            ("rules-of-access-why-not-held", None)
-        }
+        ScopeVerdict::Dropped(ScopeDropReason::NoLongerHeldByClient)
+        | ScopeVerdict::Rejected(ScopeRequestError::NotAllowed(_)) => ("rules-of-access-why-not-held", None),
         ScopeVerdict::Rejected(ScopeRequestError::NotMember(_)) => ("rules-of-access-why-not-member", None),
         ScopeVerdict::Rejected(ScopeRequestError::Malformed(_)) => ("rules-of-access-why-malformed", None),
     };
@@ -132,7 +141,11 @@ fn describe_verdict(lang: Lang, reader: ReadAccess<'_, impl Read>, name: &str, e
     Ok(message_with_html(lang, key, &[scope, other]))
 }
 
-fn build_decision(visitor: &AuthenticatedRequest, view: &View<'_>, query: &ExplainQuery) -> Result<Option<DecisionView>, AbortError> {
+fn build_decision(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    query: &ExplainQuery,
+) -> Result<Option<DecisionView>, AbortError> {
     let lang = visitor.lang();
     let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
     let Some(realm) = realm::get(view, visitor.realm())? else { return Ok(None) };
@@ -141,8 +154,9 @@ fn build_decision(visitor: &AuthenticatedRequest, view: &View<'_>, query: &Expla
     let user = person.as_ref().map(|person| person.key.1);
     let request = PreviewRequest { client, user, grant, scopes: scopes.as_ref(), expires_in: None };
     let TokenExplanation { outcome, scopes, .. } = explain(view, &realm, &request)?;
-    let name =
-        person.as_ref().map_or_else(|| client_summary::display_name(client).to_owned(), |person| policy_text::user_label(&person.row));
+    let name = person
+        .as_ref()
+        .map_or_else(|| client_summary::display_name(client).to_owned(), |person| policy_text::user_label(&person.row));
     let key = match &outcome {
         Err(_) => "rules-of-access-why-no-token",
         Ok(granted) if granted.is_empty() => "rules-of-access-why-nothing",
@@ -168,10 +182,17 @@ async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, Page
     let user = if person.is_empty() {
         None
     } else {
-        Some(visitor.read_listings(Permission::ReadRealm, |reader, lists| lookup::resolve_user(reader, lists, person)).await?)
+        Some(
+            visitor
+                .read_listings(Permission::ReadRealm, |reader, lists| lookup::resolve_user(reader, lists, person))
+                .await?,
+        )
     };
-    let client =
-        if client_name.is_empty() { NameMatch::Candidates(Vec::new()) } else { lookup::resolve_client(visitor, client_name).await? };
+    let client = if client_name.is_empty() {
+        NameMatch::Candidates(Vec::new())
+    } else {
+        lookup::resolve_client(visitor, client_name).await?
+    };
     let (mut errors, mut choices) = (FormErrors::empty(), CandidateLists::default());
     let [users, clients] = &mut choices;
     let person = match user {
@@ -244,8 +265,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     // Show the resolved values: the URL may identify the user by ID, and a client may have been chosen after typing
     // only part of its name.
     if let Some(ExplainQuery { person: user, client, .. }) = query {
-        let resolved =
-            [(USER, user.map(|user| user.row.user_name)), (CLIENT, Some(client.key.1.to_string()))];
+        let resolved = [(USER, user.map(|user| user.row.user_name)), (CLIENT, Some(client.key.1.to_string()))];
         for (id, value) in resolved {
             if let (Some(input), Some(value)) = (inputs.iter_mut().find(|input| input.id == id), value) {
                 input.value = value;
@@ -254,5 +274,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     let shell = PageLayout { failed: !errors.is_empty(), ..shell };
-    Ok(page::render_console(status, &ExplainPage { shell, tabs: tabs(lang, AccessTab::Explain), faults: errors, inputs, answer: decision }))
+    Ok(page::render_console(
+        status,
+        &ExplainPage { shell, tabs: tabs(lang, AccessTab::Explain), faults: errors, inputs, answer: decision },
+    ))
 }

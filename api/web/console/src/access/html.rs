@@ -1,7 +1,7 @@
 //! Formats scopes for use in sentences. All strings here are HTML; [`strip_html`] converts them to plain text.
 
 use woad_identity::policy::{MatchingPolicy, PolicyRule};
-use woad_ui::html::{escape_text, message_with_html, isolate};
+use woad_ui::html::{escape_text, isolate, message_with_html};
 use woad_ui::i18n::Lang;
 
 /// The maximum number of scopes listed in a sentence. The policy's page shows all of them.
@@ -38,9 +38,14 @@ fn join_items(lang: Lang, rule: PolicyRule, items: &[String]) -> String {
 }
 
 /// Formats a policy's scopes, each according to its matching mode.
-pub(super) fn format_scopes<'a>(lang: Lang, rule: PolicyRule, scopes: impl ExactSizeIterator<Item = (MatchingPolicy, &'a str)>) -> String {
+pub(super) fn format_scopes<'a>(
+    lang: Lang,
+    rule: PolicyRule,
+    scopes: impl ExactSizeIterator<Item = (MatchingPolicy, &'a str)>,
+) -> String {
     let more = scopes.len().saturating_sub(MAX_LISTED_SCOPES);
-    let mut items: Vec<String> = scopes.take(MAX_LISTED_SCOPES).map(|(matching, text)| format_scope(lang, matching, text)).collect();
+    let mut items: Vec<String> =
+        scopes.take(MAX_LISTED_SCOPES).map(|(matching, text)| format_scope(lang, matching, text)).collect();
     if more > 0 {
         items.push(escape_text(&lang.with("rules-of-access-more-scopes", "number", lang.format_number(more))));
     }
@@ -49,12 +54,16 @@ pub(super) fn format_scopes<'a>(lang: Lang, rule: PolicyRule, scopes: impl Exact
 
 fn format_scope(lang: Lang, matching: MatchingPolicy, scope: &str) -> String {
     match (matching, scope.split_once(":/")) {
-        (MatchingPolicy::Path, Some((name, ""))) => message_with_html(lang, "rules-of-access-any-path", &[("scope", code_html(name))]).0,
+        (MatchingPolicy::Path, Some((name, ""))) => {
+            message_with_html(lang, "rules-of-access-any-path", &[("scope", code_html(name))]).0
+        }
         (MatchingPolicy::Path, Some((name, path))) => {
             let path = code_html(&format!("/{path}"));
             message_with_html(lang, "rules-of-access-below", &[("scope", code_html(name)), ("path", path)]).0
         }
-        (MatchingPolicy::Regexp, _) => message_with_html(lang, "rules-of-access-like", &[("pattern", code_html(scope))]).0,
+        (MatchingPolicy::Regexp, _) => {
+            message_with_html(lang, "rules-of-access-like", &[("pattern", code_html(scope))]).0
+        }
         (MatchingPolicy::Equal | MatchingPolicy::Path, _) => code_html(scope),
     }
 }

@@ -10,13 +10,13 @@ use http::StatusCode;
 use raft_store_core::{AbortError, View};
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::text::fold;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::html::escape_text;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::pagination::{self, Pagination};
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::{csv, page};
 
 /// A list offers a search once it has this many rows.

@@ -10,11 +10,11 @@ use woad_identity::listing::{RealmLists, UserSearch};
 use woad_identity::text::{to_single_line, trim};
 use woad_identity::user::Users;
 use woad_identity::{ClientId, GroupId, UserId};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::error::PageError;
-use woad_ui::input::{InputChoice, FormInput, InputKind};
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::policy_text::user_label;
 use crate::clients::search::{ClientFilter, search_clients};
@@ -32,7 +32,11 @@ pub(super) enum NameMatch<T> {
 }
 
 /// Resolves a user by ID, username or email address.
-pub(super) fn resolve_user(reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, text: &str) -> Result<NameMatch<StoredRecord<Users>>, AbortError> {
+pub(super) fn resolve_user(
+    reader: ReadAccess<'_, View<'_>>,
+    lists: &RealmLists,
+    text: &str,
+) -> Result<NameMatch<StoredRecord<Users>>, AbortError> {
     let by_id = UserId::parse(text).map_or(Ok(None), |id| reader.user(id))?;
     let by_name = if by_id.is_none() { reader.user_by_name(text)? } else { by_id };
     if let Some(user) = by_name {
@@ -44,13 +48,19 @@ pub(super) fn resolve_user(reader: ReadAccess<'_, View<'_>>, lists: &RealmLists,
     }
     let mut choices = Vec::new();
     for id in lists.search_users(&UserSearch { text, ..UserSearch::default() }, 0..MAX_CANDIDATES).ids {
-        choices.extend(reader.user(UserId(id))?.map(|user| InputChoice::new(user.row.user_name.clone(), user_label(&user.row))));
+        choices.extend(
+            reader.user(UserId(id))?.map(|user| InputChoice::new(user.row.user_name.clone(), user_label(&user.row))),
+        );
     }
     Ok(NameMatch::Candidates(choices))
 }
 
 /// Resolves a group by ID or full name.
-pub(super) fn resolve_group(reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, text: &str) -> Result<NameMatch<StoredRecord<Groups>>, AbortError> {
+pub(super) fn resolve_group(
+    reader: ReadAccess<'_, View<'_>>,
+    lists: &RealmLists,
+    text: &str,
+) -> Result<NameMatch<StoredRecord<Groups>>, AbortError> {
     let text = text.trim_matches('/');
     let by_id = GroupId::parse(text).map_or(Ok(None), |id| reader.group(id))?;
     let found = if by_id.is_none() { reader.group_by_full_name(text)? } else { by_id };
@@ -63,7 +73,10 @@ pub(super) fn resolve_group(reader: ReadAccess<'_, View<'_>>, lists: &RealmLists
 }
 
 /// Resolves a client by ID. Anyone may register a client under any name, so a name only ever yields candidates.
-pub(super) async fn resolve_client(visitor: &AuthenticatedRequest, text: &str) -> Result<NameMatch<StoredRecord<Clients>>, PageError> {
+pub(super) async fn resolve_client(
+    visitor: &AuthenticatedRequest,
+    text: &str,
+) -> Result<NameMatch<StoredRecord<Clients>>, PageError> {
     if let Ok(id) = ClientId::parse(text) {
         let client = visitor.read(|view| visitor.authorize_read(view, Permission::ReadClients)?.client(&id)).await?;
         if let Some(client) = client {

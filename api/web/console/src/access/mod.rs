@@ -4,22 +4,22 @@
 mod client_policies;
 mod client_role;
 mod client_roles;
-mod exchange_policy;
-mod exchange_policies;
-mod lookup;
-mod list;
-mod organisations;
-mod scope_policies;
-mod subscriptions;
-mod scope_policy_edit;
-mod scope_policy_delete;
-mod scope_policy_form;
-mod scope;
-mod scopes;
-mod policy_text;
 mod detail;
+mod exchange_policies;
+mod exchange_policy;
 mod explain;
 mod html;
+mod list;
+mod lookup;
+mod organisations;
+mod policy_text;
+mod scope;
+mod scope_policies;
+mod scope_policy_delete;
+mod scope_policy_edit;
+mod scope_policy_form;
+mod scopes;
+mod subscriptions;
 
 #[cfg(test)]
 mod tests;

@@ -1,22 +1,25 @@
 //! `/access/organisations`: lists the organisations. With the `name` parameter, shows the organisation of that group.
 
 use axum::response::Response;
-use woad_authorization::organisation::{self, SetOrganisationRequest, OrganisationView};
+use woad_authorization::organisation::{self, OrganisationView, SetOrganisationRequest};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::page::PageErrorKind;
 use woad_identity::access::Permission;
-use woad_ui::urls;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::urls;
 
 use super::list::{AccessTab, tabs};
-use crate::panel::{self, ActionButton, TableCell, PanelForm, Panel, Part, cell_text, optional_value, optional_input, required_input, field_value, build_table};
+use crate::panel::{
+    self, ActionButton, Panel, PanelForm, Part, TableCell, build_table, cell_text, field_value, optional_input,
+    optional_value, required_input,
+};
 
 const PATH: &str = "/access/organisations";
 /// The maximum number of users listed on the deletion confirmation page.
@@ -49,15 +52,23 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
     let all = panel::query(visitor, |view| organisation::list(view, visitor.realm(), &visitor.caller))
         .await?
         .unwrap_or_default();
-    let (lang, can_manage) = (visitor.lang(), visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?);
+    let (lang, can_manage) =
+        (visitor.lang(), visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?);
     let title = lang.text("organisations-title");
     let panel = if id.is_empty() {
         let row = |item: &OrganisationView| {
-            vec![TableCell::link(&item.group, href(&item.id)), item.name.as_str().into(), item.domains.join(", ").into()]
+            vec![
+                TableCell::link(&item.group, href(&item.id)),
+                item.name.as_str().into(),
+                item.domains.join(", ").into(),
+            ]
         };
         let mut parts = build_table(lang, &["word-group", "column-name", "organisations-domains"], all.iter().map(row));
         if can_manage {
-            let all = [required_input(lang, "name", ["panel-group", ""], "")].into_iter().chain(build_inputs(lang, None)).collect();
+            let all = [required_input(lang, "name", ["panel-group", ""], "")]
+                .into_iter()
+                .chain(build_inputs(lang, None))
+                .collect();
             parts.extend([
                 Part::Heading(lang.text("organisations-new")),
                 Part::Form(PanelForm::post(visitor, "new", all, "panel-save")),
@@ -77,8 +88,9 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             lang.with("organisations-members", "group", item.group.as_str()),
         )])];
         if can_manage {
-            parts
-                .push(Part::Form(PanelForm::post(visitor, "set", build_inputs(lang, Some(item)), "panel-save").with_hidden("name", id)));
+            parts.push(Part::Form(
+                PanelForm::post(visitor, "set", build_inputs(lang, Some(item)), "panel-save").with_hidden("name", id),
+            ));
             parts.push(Part::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", id)]));
         }
         Panel { title: item.name.clone(), back: Some((PATH, title)), parts, ..Panel::default() }
@@ -102,7 +114,8 @@ async fn delete(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, Pa
     let count = stranded.rows.len();
     if visitor.has_confirmed(&count.to_string()) {
         let result =
-            panel::transact(visitor, |tx| organisation::delete(tx, visitor.realm(), id, false, &visitor.caller)).await?;
+            panel::transact(visitor, |tx| organisation::delete(tx, visitor.realm(), id, false, &visitor.caller))
+                .await?;
         return visitor.redirect_with_outcome(PATH, panel::to_outcome(lang, result)).await;
     }
     let mut names: Vec<String> =
@@ -128,10 +141,18 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let page_id = if field_value(&visitor, panel::ACTION) == "new" { "" } else { group };
     match panel::submitted_action(&visitor) {
         "new" | "set" => {
-            let (name, domains) = (field_value(&visitor, "called").to_owned(), panel::field_lines(&visitor, "lines-domains"));
-            let fields = SetOrganisationRequest { name, domains, identity_manager: optional_value(&visitor, "manager"), logo: None };
-            match panel::transact(&visitor, |tx| organisation::set(tx, visitor.realm(), group, &fields, &visitor.caller))
-                .await?
+            let (name, domains) =
+                (field_value(&visitor, "called").to_owned(), panel::field_lines(&visitor, "lines-domains"));
+            let fields = SetOrganisationRequest {
+                name,
+                domains,
+                identity_manager: optional_value(&visitor, "manager"),
+                logo: None,
+            };
+            match panel::transact(&visitor, |tx| {
+                organisation::set(tx, visitor.realm(), group, &fields, &visitor.caller)
+            })
+            .await?
             {
                 Ok(()) => visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("panel-saved"))).await,
                 Err(error) => {

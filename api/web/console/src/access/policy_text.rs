@@ -5,7 +5,7 @@ use woad_enrolment::group_request::display_name;
 use woad_identity::access::ReadAccess;
 use woad_identity::policy::{PolicyFields, PolicyRule, UserSelector};
 use woad_identity::user::User;
-use woad_ui::html::{message_with_html, isolate};
+use woad_ui::html::{isolate, message_with_html};
 use woad_ui::i18n::Lang;
 
 use super::html::format_scopes;
@@ -17,7 +17,11 @@ pub(super) fn user_label(row: &User) -> String {
 }
 
 /// Returns the name of the user or group to which a policy applies; empty if it applies to all users.
-pub(super) fn subject_name(lang: Lang, reader: ReadAccess<'_, impl Read>, selector: UserSelector) -> Result<String, AbortError> {
+pub(super) fn subject_name(
+    lang: Lang,
+    reader: ReadAccess<'_, impl Read>,
+    selector: UserSelector,
+) -> Result<String, AbortError> {
     Ok(match selector {
         UserSelector::AllUsers => String::new(),
         UserSelector::Account(id) => reader.user(id)?.map_or_else(|| id.to_string(), |user| user_label(&user.row)),
@@ -26,7 +30,11 @@ pub(super) fn subject_name(lang: Lang, reader: ReadAccess<'_, impl Read>, select
 }
 
 /// Describes a policy as an HTML sentence.
-pub(super) fn describe_policy(lang: Lang, reader: ReadAccess<'_, impl Read>, fields: &PolicyFields) -> Result<String, AbortError> {
+pub(super) fn describe_policy(
+    lang: Lang,
+    reader: ReadAccess<'_, impl Read>,
+    fields: &PolicyFields,
+) -> Result<String, AbortError> {
     Ok(describe_with_name(lang, &subject_name(lang, reader, fields.selector)?, fields))
 }
 
@@ -57,6 +65,11 @@ pub(super) fn describe_with_name(lang: Lang, name: &str, fields: &PolicyFields) 
     let Some((attribute, value)) = &fields.attribute else { return sentence };
     format!(
         "{sentence} {}",
-        message_with_html(lang, "rules-of-access-only-with", &[("attribute", isolate(&format!("{attribute}={value}")))]).0
+        message_with_html(
+            lang,
+            "rules-of-access-only-with",
+            &[("attribute", isolate(&format!("{attribute}={value}")))]
+        )
+        .0
     )
 }

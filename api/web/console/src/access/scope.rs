@@ -6,22 +6,22 @@ use raft_store_core::{TxDecision, View};
 use woad_http::page::PageCall;
 use woad_http::{Form, Services};
 use woad_identity::access::Permission;
-use woad_identity::realm_scope::{self, NewRealmScope, RealmScopeError, InvalidRealmScopeError};
+use woad_identity::realm_scope::{self, InvalidRealmScopeError, NewRealmScope, RealmScopeError};
 use woad_identity::text::trim;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::field_change::FieldChange;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::escape_text;
+use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputKind};
 use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::field_change::FieldChange;
 
-use super::scopes::{ScopeEntry, list_scopes, describe_flags};
 use super::detail::{self, DetailView, submitted_form, with_undo_fields};
 use super::html::code_html;
+use super::scopes::{ScopeEntry, describe_flags, list_scopes};
 
 const NEW_PATH: &str = "/access/scopes/new";
 const LIST_LINK: (&str, &str) = ("/access/scopes", "rules-of-access-scope-back");
@@ -99,9 +99,15 @@ fn to_form_errors(lang: Lang, error: RealmScopeError) -> FormErrors {
             (SCOPE, "rules-of-access-scope-taken")
         }
         RealmScopeError::Invalid(InvalidRealmScopeError::PathNotAllowed) => (SCOPE, "rules-of-access-scope-bad-path"),
-        RealmScopeError::Invalid(InvalidRealmScopeError::OpenIdRestricted) => (RESTRICTED, "rules-of-access-scope-openid"),
-        RealmScopeError::Invalid(InvalidRealmScopeError::Description) => (DESCRIPTION, "rules-of-access-scope-bad-words"),
-        RealmScopeError::Invalid(InvalidRealmScopeError::RestrictedDefault) => (DEFAULT, "rules-of-access-scope-either"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::OpenIdRestricted) => {
+            (RESTRICTED, "rules-of-access-scope-openid")
+        }
+        RealmScopeError::Invalid(InvalidRealmScopeError::Description) => {
+            (DESCRIPTION, "rules-of-access-scope-bad-words")
+        }
+        RealmScopeError::Invalid(InvalidRealmScopeError::RestrictedDefault) => {
+            (DEFAULT, "rules-of-access-scope-either")
+        }
         RealmScopeError::TooMany => (SCOPE, "rules-of-access-scope-too-many"),
         RealmScopeError::NotFound(_) => (SCOPE, "rules-of-access-gone"),
     };
@@ -139,7 +145,11 @@ fn href(entry: &ScopeEntry) -> String {
 }
 
 /// Renders the page of an existing scope. `theirs` is the description that another user has saved in the meantime.
-async fn render_existing(visitor: &AuthenticatedRequest, errors: FormErrors, theirs: Option<String>) -> Result<Response, PageError> {
+async fn render_existing(
+    visitor: &AuthenticatedRequest,
+    errors: FormErrors,
+    theirs: Option<String>,
+) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), submitted_form(visitor));
     let detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
@@ -203,7 +213,9 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
         Ok(id) => {
             let outcome = FlashMessage::success(lang.with("rules-of-access-scope-done", "scope", new.value.as_str()));
             let undo = [("act", "delete".to_owned()), ("sure", new.value)];
-            visitor.redirect_with_outcome(LIST_LINK.0, with_undo_fields(outcome, &format!("{}/{id}", LIST_LINK.0), &undo)).await
+            visitor
+                .redirect_with_outcome(LIST_LINK.0, with_undo_fields(outcome, &format!("{}/{id}", LIST_LINK.0), &undo))
+                .await
         }
         Err(error) => render_new(&visitor, to_form_errors(lang, error)).await,
     }
@@ -235,7 +247,9 @@ async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
             FieldChange::Conflict(theirs) => return Ok(TxDecision::NoWrite(Err(SaveScopeError::Conflict(theirs)))),
         };
         let checkbox = |name: &str, current: bool| {
-            FieldChange::from_form(form, name, checkbox_value(current)).new_value().map_or(current, |value| !value.is_empty())
+            FieldChange::from_form(form, name, checkbox_value(current))
+                .new_value()
+                .map_or(current, |value| !value.is_empty())
         };
         let new = NewRealmScope {
             value: old.value.clone(),
@@ -250,7 +264,8 @@ async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
     match saved.await? {
         Ok((href, old, new)) => {
             let outcome = FlashMessage::success(lang.with("rules-of-access-scope-done", "scope", new.value.as_str()));
-            let outcome = if old == new { outcome } else { with_undo_fields(outcome, &href, &to_update_fields(&old, &new)) };
+            let outcome =
+                if old == new { outcome } else { with_undo_fields(outcome, &href, &to_update_fields(&old, &new)) };
             visitor.redirect_with_outcome(LIST_LINK.0, outcome).await
         }
         Err(SaveScopeError::NotFound) => redirect_not_found(visitor).await,
@@ -293,8 +308,11 @@ async fn delete(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
     let (action, fields) = match entry.system {
         None => (NEW_PATH.to_owned(), to_form_fields(&old)),
         Some(defaults) => {
-            let defaults =
-                NewRealmScope { restricted: defaults.restricted, default: defaults.default, ..NewRealmScope::default() };
+            let defaults = NewRealmScope {
+                restricted: defaults.restricted,
+                default: defaults.default,
+                ..NewRealmScope::default()
+            };
             (href(&entry), to_update_fields(&old, &defaults))
         }
     };

@@ -8,13 +8,13 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::ReadAccess;
 use woad_identity::policy::{PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::list::{self, ListConfig, ListRow, AccessTab};
-use super::policy_text::{describe_with_name, subject_name};
 use super::html::user_text_html;
+use super::list::{self, AccessTab, ListConfig, ListRow};
+use super::policy_text::{describe_with_name, subject_name};
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::ScopePolicies,
@@ -52,7 +52,11 @@ const fn rank(selector: UserSelector) -> u8 {
     }
 }
 
-fn build_row(lang: Lang, reader: ReadAccess<'_, View<'_>>, (id, fields): (PolicyId, PolicyFields)) -> Result<ListRow, AbortError> {
+fn build_row(
+    lang: Lang,
+    reader: ReadAccess<'_, View<'_>>,
+    (id, fields): (PolicyId, PolicyFields),
+) -> Result<ListRow, AbortError> {
     let name = subject_name(lang, reader, fields.selector)?;
     Ok(ListRow {
         words: describe_with_name(lang, &name, &fields),

@@ -7,19 +7,19 @@ use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::listing::RealmLists;
 use woad_identity::policy::{self, DeletePolicyError, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
-use woad_ui::error::PageError;
-use woad_ui::html::escape_text;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::html::escape_text;
+use woad_ui::i18n::Lang;
+use woad_ui::menu::MenuSection;
 
-use super::scope_policies::href;
-use super::scope_policy_edit::{self, redirect_not_found};
-use super::policy_text;
 use super::detail::with_undo_fields;
 use super::html::strip_html;
+use super::policy_text;
+use super::scope_policies::href;
+use super::scope_policy_edit::{self, redirect_not_found};
 
 /// The maximum number of group members counted. Beyond it, the confirmation page says "more than".
 const MAX_COUNTED_MEMBERS: usize = 1_000;
@@ -30,7 +30,12 @@ pub(super) fn to_form_fields(stored: &StoredRecord<ScopePolicies>) -> Vec<(&'sta
 }
 
 /// Returns the number of users that a policy affects, and that number formatted for display.
-fn count_affected_users(lang: Lang, reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, selector: UserSelector) -> Result<(usize, String), AbortError> {
+fn count_affected_users(
+    lang: Lang,
+    reader: ReadAccess<'_, View<'_>>,
+    lists: &RealmLists,
+    selector: UserSelector,
+) -> Result<(usize, String), AbortError> {
     let count = match selector {
         UserSelector::AllUsers => lists.users.len(),
         UserSelector::Account(_) => 1,
@@ -93,8 +98,14 @@ pub(super) async fn delete(visitor: &AuthenticatedRequest, id: PolicyId) -> Resu
         let deleted = visitor.transact(|tx| policy::delete(tx, visitor.realm(), id, Some(revision), &visitor.caller));
         match deleted.await? {
             Ok(()) => {
-                let outcome = FlashMessage::success(lang.with("rules-of-access-done-deleted", "rule", strip_html(&sentence)));
-                return visitor.redirect_with_outcome("/access", with_undo_fields(outcome, "/access/rules/new", &scope_policy_edit::to_form_fields(&fields))).await;
+                let outcome =
+                    FlashMessage::success(lang.with("rules-of-access-done-deleted", "rule", strip_html(&sentence)));
+                return visitor
+                    .redirect_with_outcome(
+                        "/access",
+                        with_undo_fields(outcome, "/access/rules/new", &scope_policy_edit::to_form_fields(&fields)),
+                    )
+                    .await;
             }
             Err(DeletePolicyError::NotFound) => return redirect_not_found(visitor).await,
             Err(DeletePolicyError::RevisionMismatch) => {}

@@ -5,20 +5,20 @@ use raft_store_core::{AbortError, Read, Revision, StoredRecord, TxDecision, View
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::policy::{self, PolicyFields, PolicyId, ScopePolicies, UserSelector, UpdatePolicyError};
+use woad_identity::policy::{self, PolicyFields, PolicyId, ScopePolicies, UpdatePolicyError, UserSelector};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::field_change::FieldChange;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::escape_text;
 use woad_ui::time_format;
-use woad_ui::flash::FlashMessage;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::field_change::FieldChange;
 
-use super::scope_policies::{href, selector_kind};
-use super::scope_policy_form::{self, FOR, MATCHING, NOTE, RULE, SCOPES, SUBJECT, PolicyFormError};
 use super::detail::{self, DetailView, submitted_form, with_undo_fields};
 use super::html::{code_html, strip_html, user_text_html};
-use super::{scope_policy_delete, policy_text};
+use super::scope_policies::{href, selector_kind};
+use super::scope_policy_form::{self, FOR, MATCHING, NOTE, PolicyFormError, RULE, SCOPES, SUBJECT};
+use super::{policy_text, scope_policy_delete};
 
 const NEW_PATH: &str = "/access/rules/new";
 const LIST_LINK: (&str, &str) = ("/access", "rules-of-access-back");
@@ -77,7 +77,12 @@ async fn render_new(visitor: &AuthenticatedRequest, invalid: PolicyFormError) ->
 }
 
 /// Renders a policy's page. After an edit conflict, the form is rebased on the stored revision.
-async fn render_existing(visitor: &AuthenticatedRequest, id: PolicyId, invalid: PolicyFormError, conflict: bool) -> Result<Response, PageError> {
+async fn render_existing(
+    visitor: &AuthenticatedRequest,
+    id: PolicyId,
+    invalid: PolicyFormError,
+    conflict: bool,
+) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), submitted_form(visitor));
     let PolicyFormError { faults: errors, choices } = invalid;
     let detail = |view: &View<'_>, can_edit: bool| {
@@ -100,7 +105,12 @@ async fn render_existing(visitor: &AuthenticatedRequest, id: PolicyId, invalid: 
             detail.notes.extend([user_text_html(description), scopes.join(" ")]);
             return Ok(Some(detail));
         }
-        detail.inputs = scope_policy_form::build_inputs(lang, &form, Some((&fields, selector_input_value(reader, fields.selector)?)), &choices);
+        detail.inputs = scope_policy_form::build_inputs(
+            lang,
+            &form,
+            Some((&fields, selector_input_value(reader, fields.selector)?)),
+            &choices,
+        );
         if conflict && let Some(note) = detail.inputs.iter_mut().find(|input| input.id == NOTE) {
             if FieldChange::from_form(&form, NOTE, description) == FieldChange::Unchanged {
                 note.value.clone_from(description);
@@ -117,7 +127,10 @@ async fn render_existing(visitor: &AuthenticatedRequest, id: PolicyId, invalid: 
 }
 
 /// Loads a policy's current description as plain text, and its record.
-async fn load_policy(visitor: &AuthenticatedRequest, id: PolicyId) -> Result<Option<(String, StoredRecord<ScopePolicies>)>, PageError> {
+async fn load_policy(
+    visitor: &AuthenticatedRequest,
+    id: PolicyId,
+) -> Result<Option<(String, StoredRecord<ScopePolicies>)>, PageError> {
     let read = visitor.read(|view| {
         let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
         let Some(stored) = reader.policy(id)? else { return Ok(None) };
@@ -148,11 +161,18 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     let created = visitor.transact(|tx| policy::create(tx, realm, &fields, &visitor.caller)).await?;
     let id = match created {
         Ok((id, _)) => id,
-        Err(error) => return render_new(&visitor, scope_policy_form::to_form_errors(lang, &fields, &error).into()).await,
+        Err(error) => {
+            return render_new(&visitor, scope_policy_form::to_form_errors(lang, &fields, &error).into()).await;
+        }
     };
     let Some((sentence, stored)) = load_policy(&visitor, id).await? else { return redirect_not_found(&visitor).await };
     let outcome = FlashMessage::success(lang.with("rules-of-access-done", "rule", sentence));
-    visitor.redirect_with_outcome(LIST_LINK.0, with_undo_fields(outcome, &href(id), &scope_policy_delete::to_form_fields(&stored))).await
+    visitor
+        .redirect_with_outcome(
+            LIST_LINK.0,
+            with_undo_fields(outcome, &href(id), &scope_policy_delete::to_form_fields(&stored)),
+        )
+        .await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {

@@ -3,15 +3,16 @@
 use woad_http::Form;
 use woad_identity::access::Permission;
 use woad_identity::policy::{
-    CreatePolicyError, InvalidPolicyError, MAX_DESCRIPTION, MatchingPolicy, PolicyFields, PolicyScopeError, PolicyRule, UserSelector,
+    CreatePolicyError, InvalidPolicyError, MAX_DESCRIPTION, MatchingPolicy, PolicyFields, PolicyRule, PolicyScopeError,
+    UserSelector,
 };
 use woad_identity::scope::InvalidScopeError;
 use woad_identity::text::{to_single_line, trim};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
-use woad_ui::input::{InputChoice, FormInput, InputKind};
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::lookup::{self, NameMatch, with_candidates};
 use super::scope_policies::selector_kind;
@@ -138,7 +139,11 @@ pub(super) fn build_inputs(
     let all = all.map(|input| input.with_submitted(form));
     let add_candidates = |input: FormInput| {
         let is_name = input.id == SUBJECT;
-        if is_name { with_candidates(lang, lookup::with_submitted_name(input, form), choices.to_vec()) } else { vec![input] }
+        if is_name {
+            with_candidates(lang, lookup::with_submitted_name(input, form), choices.to_vec())
+        } else {
+            vec![input]
+        }
     };
     all.into_iter().flat_map(add_candidates).collect()
 }
@@ -183,7 +188,10 @@ async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSel
     });
     Ok(found.await?.map_err(|choices| {
         let fallback = if is_group { "rules-of-access-no-group" } else { "rules-of-access-no-person" };
-        PolicyFormError { faults: FormErrors::single(SUBJECT, lookup::unresolved_message(lang, subject_name, &choices, fallback)), choices }
+        PolicyFormError {
+            faults: FormErrors::single(SUBJECT, lookup::unresolved_message(lang, subject_name, &choices, fallback)),
+            choices,
+        }
     }))
 }
 
@@ -203,7 +211,8 @@ pub(super) async fn parse(visitor: &AuthenticatedRequest) -> Result<Result<Polic
     }
     let (Some(rule), Some(matching), Some(selector)) = (rule, matching, selector) else { return Ok(Err(invalid)) };
     let description = trim(form.get(NOTE).unwrap_or_default()).to_owned();
-    let attribute = form.get(ATTRIBUTE).map(trim).filter(|text| !text.is_empty()).map(PolicyFields::parse_attribute_condition);
+    let attribute =
+        form.get(ATTRIBUTE).map(trim).filter(|text| !text.is_empty()).map(PolicyFields::parse_attribute_condition);
     let (scopes, block_parents) = (parse_scopes(form, matching), form.get(BLOCK_PARENTS) == Some("true"));
     Ok(Ok(PolicyFields { description, rule, matching, selector, attribute, scopes, block_parents }))
 }
@@ -244,7 +253,9 @@ pub(super) fn to_form_errors(lang: Lang, fields: &PolicyFields, error: &CreatePo
         CreatePolicyError::Invalid(InvalidPolicyError::BlockParentsNotApplicable) => {
             (BLOCK_PARENTS, "rules-of-access-block-parents-unfit")
         }
-        CreatePolicyError::Invalid(InvalidPolicyError::BlockParentsNeedsUpgrade) => (BLOCK_PARENTS, "refused-too-early"),
+        CreatePolicyError::Invalid(InvalidPolicyError::BlockParentsNeedsUpgrade) => {
+            (BLOCK_PARENTS, "refused-too-early")
+        }
         CreatePolicyError::Invalid(InvalidPolicyError::TooManyScopes) => (SCOPES, "rules-of-access-too-many-scopes"),
         CreatePolicyError::Invalid(InvalidPolicyError::Scope { index: place, error: fault }) => {
             let scope = fields.scopes.as_ref().and_then(|scopes| scopes.get(*place)).map_or("", String::as_str);

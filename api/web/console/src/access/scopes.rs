@@ -7,15 +7,15 @@ use woad_http::page::PageCall;
 use woad_identity::RealmId;
 use woad_identity::access::ReadAccess;
 use woad_identity::realm_scope::{self, KnownScope, NewRealmScope, RealmScopes};
-use woad_identity::scope::system::{ScopePrivilege, SYSTEM_SCOPES, SystemScope};
+use woad_identity::scope::system::{SYSTEM_SCOPES, ScopePrivilege, SystemScope};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::html::{escape_text, message_with_html};
-use woad_ui::scopes::{CustomScopeDescriptions, describe};
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::scopes::{CustomScopeDescriptions, describe};
 
-use super::list::{self, ListConfig, ListRow, AccessTab};
 use super::html::{code_html, strip_html};
+use super::list::{self, AccessTab, ListConfig, ListRow};
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::Scopes,

@@ -1,26 +1,32 @@
 //! `/access/receivers`: lists the event subscriptions. With the `name` parameter, shows one subscription.
 
 use axum::response::Response;
-use woad_events::{SubscriptionKind, SetSubscriptionRequest, SubscriptionView, EnableSubscriptionRequest};
+use woad_events::{EnableSubscriptionRequest, SetSubscriptionRequest, SubscriptionKind, SubscriptionView};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::page::PageErrorKind;
 use woad_identity::access::Permission;
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::input::{InputChoice, FormInput, InputKind};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, time_format};
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
+use woad_ui::menu::MenuSection;
+use woad_ui::{time_format, urls};
 
 use super::list::{AccessTab, tabs};
-use crate::panel::{self, ActionButton, TableCell, PanelForm, Panel, Part, optional_value, optional_input, required_input, field_value, build_table, checkbox_input};
+use crate::panel::{
+    self, ActionButton, Panel, PanelForm, Part, TableCell, build_table, checkbox_input, field_value, optional_input,
+    optional_value, required_input,
+};
 
 const PATH: &str = "/access/receivers";
-const KINDS: [(SubscriptionKind, &str); 3] =
-    [(SubscriptionKind::Webhook, "receivers-webhook"), (SubscriptionKind::Ssf, "receivers-ssf"), (SubscriptionKind::Scim, "receivers-scim")];
+const KINDS: [(SubscriptionKind, &str); 3] = [
+    (SubscriptionKind::Webhook, "receivers-webhook"),
+    (SubscriptionKind::Ssf, "receivers-ssf"),
+    (SubscriptionKind::Scim, "receivers-scim"),
+];
 
 fn href(id: &str) -> String {
     urls::build(PATH, &[("name", id)])
@@ -37,7 +43,8 @@ fn state_label(lang: Lang, subscription: &SubscriptionView) -> String {
 
 /// Builds the inputs that apply to an existing subscription's kind, or all inputs for a new subscription.
 fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<FormInput> {
-    let is_kind = |kinds: &[SubscriptionKind]| subscription.is_none_or(|subscription| kinds.contains(&subscription.kind));
+    let is_kind =
+        |kinds: &[SubscriptionKind]| subscription.is_none_or(|subscription| kinds.contains(&subscription.kind));
     let text = |get: fn(&SubscriptionView) -> String| subscription.map(get).unwrap_or_default();
     let secret = FormInput {
         complete: "new-password",
@@ -63,10 +70,17 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
             )
         }),
         is_kind(&[SubscriptionKind::Scim]).then(|| {
-            optional_input(lang, "lines-groups", ["menu-groups", "receivers-groups-hint"], text(|subscription| subscription.groups.join("\n")))
+            optional_input(
+                lang,
+                "lines-groups",
+                ["menu-groups", "receivers-groups-hint"],
+                text(|subscription| subscription.groups.join("\n")),
+            )
         }),
         Some(secret),
-        subscription.filter(|subscription| subscription.kind == SubscriptionKind::Webhook).map(|_| checkbox_input(lang, "new-key", ["receivers-new-key", ""], false)),
+        subscription
+            .filter(|subscription| subscription.kind == SubscriptionKind::Webhook)
+            .map(|_| checkbox_input(lang, "new-key", ["receivers-new-key", ""], false)),
     ];
     all.into_iter().flatten().collect()
 }
@@ -85,8 +99,10 @@ fn list_panel(visitor: &AuthenticatedRequest, all: &[SubscriptionView], can_mana
         build_table(lang, &["column-name", "receivers-url", "panel-state", "receivers-behind"], all.iter().map(row));
     if can_manage {
         let choices = KINDS.map(|(kind, key)| InputChoice::new(kind.name(), lang.text(key))).into();
-        let kind =
-            FormInput { typed: InputKind::Radio(choices), ..required_input(lang, "kind", ["column-kind", ""], SubscriptionKind::Webhook.name()) };
+        let kind = FormInput {
+            typed: InputKind::Radio(choices),
+            ..required_input(lang, "kind", ["column-kind", ""], SubscriptionKind::Webhook.name())
+        };
         let all = [required_input(lang, "name", ["column-name", "receivers-name-hint"], ""), kind]
             .into_iter()
             .chain(build_inputs(lang, None))
@@ -107,9 +123,15 @@ fn list_panel(visitor: &AuthenticatedRequest, all: &[SubscriptionView], can_mana
 
 fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView, can_manage: bool) -> Panel {
     let (lang, id) = (visitor.lang(), subscription.id.as_str());
-    let delivered = subscription.delivered_ms.map_or_else(|| lang.text("receivers-never"), |ms| time_format::format_date_time(lang, ms).words);
-    let row =
-        vec![state_label(lang, subscription).into(), subscription.position.to_string().into(), subscription.behind.to_string().into(), delivered.into()];
+    let delivered = subscription
+        .delivered_ms
+        .map_or_else(|| lang.text("receivers-never"), |ms| time_format::format_date_time(lang, ms).words);
+    let row = vec![
+        state_label(lang, subscription).into(),
+        subscription.position.to_string().into(),
+        subscription.behind.to_string().into(),
+        delivered.into(),
+    ];
     let mut parts: Vec<Part> = subscription
         .answer
         .iter()
@@ -127,13 +149,14 @@ fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView,
         )]));
     }
     if can_manage {
-        let reconcile = (subscription.kind == SubscriptionKind::Scim).then(|| checkbox_input(lang, "reconcile", ["receivers-reconcile", ""], false));
+        let reconcile = (subscription.kind == SubscriptionKind::Scim)
+            .then(|| checkbox_input(lang, "reconcile", ["receivers-reconcile", ""], false));
         let resume = [optional_input(lang, "after", ["receivers-after", "receivers-after-hint"], "")]
             .into_iter()
             .chain(reconcile)
             .collect();
-        let off =
-            matches!(subscription.state, "on" | "failing").then(|| ActionButton::new(lang.text("receivers-switch-off"), "off", id));
+        let off = matches!(subscription.state, "on" | "failing")
+            .then(|| ActionButton::new(lang.text("receivers-switch-off"), "off", id));
         parts.extend([
             Part::Form(PanelForm::post(visitor, "on", resume, "receivers-go-on").with_hidden("name", id)),
             Part::Heading(lang.text("panel-settings")),
@@ -142,14 +165,27 @@ fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView,
                     .with_hidden("name", id)
                     .with_hidden("kind", subscription.kind.name()),
             ),
-            Part::Buttons(off.into_iter().chain([ActionButton::new(lang.text("panel-delete"), "delete", id)]).collect()),
+            Part::Buttons(
+                off.into_iter().chain([ActionButton::new(lang.text("panel-delete"), "delete", id)]).collect(),
+            ),
         ]);
     }
     let notes = KINDS.iter().filter(|(kind, _)| *kind == subscription.kind).map(|(_, key)| lang.text(key)).collect();
-    Panel { title: subscription.id.clone(), back: Some((PATH, lang.text("receivers-title"))), notes, parts, ..Panel::default() }
+    Panel {
+        title: subscription.id.clone(),
+        back: Some((PATH, lang.text("receivers-title"))),
+        notes,
+        parts,
+        ..Panel::default()
+    }
 }
 
-async fn render(visitor: &AuthenticatedRequest, id: &str, key: Option<String>, errors: FormErrors) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    id: &str,
+    key: Option<String>,
+    errors: FormErrors,
+) -> Result<Response, PageError> {
     let all = panel::query(visitor, |view| woad_events::list(view, visitor.realm(), &visitor.caller))
         .await?
         .unwrap_or_default();
@@ -187,7 +223,13 @@ async fn save(visitor: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<
         Ok(None) => visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("panel-saved"))).await,
         Ok(Some(key)) => render(visitor, id, Some(key.to_string()), FormErrors::empty()).await,
         Err(error) => {
-            render(visitor, if is_new { "" } else { id }, None, FormErrors::single("url", panel::error_message(lang, &error))).await
+            render(
+                visitor,
+                if is_new { "" } else { id },
+                None,
+                FormErrors::single("url", panel::error_message(lang, &error)),
+            )
+            .await
         }
     }
 }
@@ -199,7 +241,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         action @ ("new" | "set") => return save(&visitor, id, action == "new").await,
         "on" => {
             let Ok(after) = optional_value(&visitor, "after").map(|text| text.parse()).transpose() else {
-                return render(&visitor, id, None, FormErrors::single("after", lang.text("receivers-after-hint"))).await;
+                return render(&visitor, id, None, FormErrors::single("after", lang.text("receivers-after-hint")))
+                    .await;
             };
             let options = EnableSubscriptionRequest { after, reconcile: visitor.form().has("reconcile") };
             panel::transact(&visitor, |tx| woad_events::enable(tx, realm, id, options, caller)).await?
@@ -221,8 +264,13 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             .await;
         }
         _ => {
-            return render(&visitor, if field_value(&visitor, panel::ACTION) == "new" { "" } else { id }, None, FormErrors::empty())
-                .await;
+            return render(
+                &visitor,
+                if field_value(&visitor, panel::ACTION) == "new" { "" } else { id },
+                None,
+                FormErrors::empty(),
+            )
+            .await;
         }
     };
     visitor.redirect_with_outcome(&href(id), panel::to_outcome(lang, result)).await

@@ -8,9 +8,9 @@ use woad_identity::user::{self, Authority, Provenance};
 use woad_identity::{Caller, ClientId, GroupId, UserId, realm};
 use woad_ui::i18n::Lang;
 
-use super::policy_text::describe_with_name;
 use super::html::strip_html;
-use crate::testing::{TestResponse, BEN, Browser, MIRA, PageExt, ConsoleFixture, vo};
+use super::policy_text::describe_with_name;
+use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
 use woad_test_realm::controls::find_ambiguous_names;
 
 const ATLAS: GroupId = GroupId([0xa7; 16]);
@@ -31,7 +31,10 @@ fn setup() -> ConsoleFixture {
             grant_types: Some(vec!["authorization_code".into()]),
             ..ClientPatch::default()
         };
-        fixture.insert_client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
+        fixture.insert_client(
+            "vo",
+            &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false },
+        );
     }
     fixture
 }
@@ -42,11 +45,16 @@ fn token_scopes(fixture: &ConsoleFixture, user: UserId, requested: &str) -> Stri
     let granted = fixture.memory.with_view(|view| {
         let realm = realm::get(view, &vo())?.unwrap();
         let caller = Caller::system();
-        let client =
-            access::authorize_read(view, &vo(), &caller, Permission::ReadClients)?.client(&ClientId::parse("rucio").unwrap())?;
+        let client = access::authorize_read(view, &vo(), &caller, Permission::ReadClients)?
+            .client(&ClientId::parse("rucio").unwrap())?;
         let grant = GrantType::AuthorizationCode;
-        let request =
-            PreviewRequest { client: &client.unwrap(), user: Some(user), grant, scopes: Some(&scopes), expires_in: None };
+        let request = PreviewRequest {
+            client: &client.unwrap(),
+            user: Some(user),
+            grant,
+            scopes: Some(&scopes),
+            expires_in: None,
+        };
         preview_scopes(view, &realm, &request)
     });
     granted.unwrap().unwrap().to_string()
@@ -159,8 +167,24 @@ fn each_kind_of_scope_policy_has_a_sentence() {
             "Members of atlas may not use any scope.",
             "Niemand aus atlas darf irgendeine Berechtigung nutzen.",
         ),
-        (PolicyRule::Permit, user, "Mira", equal, "", "Mira may use every scope.", "Mira darf jede Berechtigung nutzen."),
-        (PolicyRule::Deny, user, "Mira", equal, "", "Mira may not use any scope.", "Mira darf keine Berechtigung nutzen."),
+        (
+            PolicyRule::Permit,
+            user,
+            "Mira",
+            equal,
+            "",
+            "Mira may use every scope.",
+            "Mira darf jede Berechtigung nutzen.",
+        ),
+        (
+            PolicyRule::Deny,
+            user,
+            "Mira",
+            equal,
+            "",
+            "Mira may not use any scope.",
+            "Mira darf keine Berechtigung nutzen.",
+        ),
     ] {
         let scopes: Vec<String> = scopes.split_whitespace().map(str::to_owned).collect();
         let scopes = (!scopes.is_empty()).then_some(scopes);
@@ -177,7 +201,9 @@ async fn policy_created_in_form_applies_to_tokens_until_undone() {
     assert_eq!(token_scopes(&fixture, MIRA, requested), requested);
     let created = ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
     let list = follow_redirect(&ada, created).await;
-    assert!(page_text(&list).contains("It counts from now on: Members of atlas may not use storage.read below /secret."));
+    assert!(
+        page_text(&list).contains("It counts from now on: Members of atlas may not use storage.read below /secret.")
+    );
     assert_eq!(token_scopes(&fixture, MIRA, requested), "openid");
     assert_eq!(token_scopes(&fixture, MIRA, "storage.read:/other"), "storage.read:/other");
     assert_eq!(token_scopes(&fixture, BEN, requested), requested);
@@ -190,16 +216,27 @@ async fn policy_created_in_form_applies_to_tokens_until_undone() {
 async fn ambiguous_name_offers_candidates() {
     let fixture = setup();
     let ada = fixture.browser("ada");
-    let again =
-        ada.open_and_submit("/access/rules/new", &[DENY_FORM[0], ("for", "person"), ("whom", "Mir"), DENY_FORM[3], DENY_FORM[4]]).await;
+    let again = ada
+        .open_and_submit(
+            "/access/rules/new",
+            &[DENY_FORM[0], ("for", "person"), ("whom", "Mir"), DENY_FORM[3], DENY_FORM[4]],
+        )
+        .await;
     assert_eq!(again.status, 400);
     assert!(again.contains_text("Whom or what do you mean by “Mir”?") && again.contains_text("Mira (mira)"));
     assert!(again.text.contains("storage.read:/secret"), "what was typed stays");
     let mira = [DENY_FORM[0], ("for", "person"), ("whom", "Mir"), ("whom-alike", "mira"), DENY_FORM[3], DENY_FORM[4]];
     let created = ada.submit_form_to("/access/rules/new", &again, "/access", &mira).await;
-    assert!(page_text(&follow_redirect(&ada, created).await).contains("Mira (mira) may not use storage.read below /secret."));
-    let everybody =
-        ada.open_and_submit("/access/rules/new", &[DENY_FORM[0], ("for", "everybody"), DENY_FORM[2], DENY_FORM[3], DENY_FORM[4]]).await;
+    assert!(
+        page_text(&follow_redirect(&ada, created).await)
+            .contains("Mira (mira) may not use storage.read below /secret.")
+    );
+    let everybody = ada
+        .open_and_submit(
+            "/access/rules/new",
+            &[DENY_FORM[0], ("for", "everybody"), DENY_FORM[2], DENY_FORM[3], DENY_FORM[4]],
+        )
+        .await;
     assert!(everybody.contains_text("You chose everybody, and named somebody."));
 }
 
@@ -207,14 +244,23 @@ async fn ambiguous_name_offers_candidates() {
 async fn deleting_policy_shows_number_of_affected_users() {
     let fixture = setup();
     let ada = fixture.browser("ada");
-    let permit = [("rule", "PERMIT"), DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/atlas"), DENY_FORM[4]];
+    let permit =
+        [("rule", "PERMIT"), DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/atlas"), DENY_FORM[4]];
     ada.open_and_submit("/access/rules/new", &permit).await;
     let requested = |id: u8| format!("/access/rules/{id}");
-    let question = ada.post(&requested(2), &[("act", "delete"), ("csrf", &ada.get(&requested(2)).await.field_value("csrf"))]).await;
-    assert!(question.contains_text("1 person can't use that any more, unless another rule allows it."), "{}", question.text);
+    let question = ada
+        .post(&requested(2), &[("act", "delete"), ("csrf", &ada.get(&requested(2)).await.field_value("csrf"))])
+        .await;
+    assert!(
+        question.contains_text("1 person can't use that any more, unless another rule allows it."),
+        "{}",
+        question.text
+    );
     let deleted = ada.submit_form_to(&requested(2), &question, "/access", &[]).await;
     follow_redirect(&ada, deleted).await;
-    let first = ada.post(&requested(1), &[("act", "delete"), ("csrf", &ada.get(&requested(1)).await.field_value("csrf"))]).await;
+    let first = ada
+        .post(&requested(1), &[("act", "delete"), ("csrf", &ada.get(&requested(1)).await.field_value("csrf"))])
+        .await;
     assert!(first.contains_text("No rule is left then that allows anything"));
     let deleted = ada.submit_form_to(&requested(1), &first, "/access", &[]).await;
     let list = follow_redirect(&ada, deleted).await;
@@ -231,8 +277,14 @@ async fn saving_concurrently_changed_policy_reports_conflict() {
     let (ada, other) = (fixture.browser("ada"), fixture.browser("ada"));
     ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
     let (mine, path) = (ada.get("/access/rules/2").await, "/access/rules/2");
-    let theirs =
-        [DENY_FORM[0], DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/theirs"), DENY_FORM[4], ("note", "theirs")];
+    let theirs = [
+        DENY_FORM[0],
+        DENY_FORM[1],
+        DENY_FORM[2],
+        ("lines-scopes", "storage.read:/theirs"),
+        DENY_FORM[4],
+        ("note", "theirs"),
+    ];
     assert_eq!(other.open_and_submit(path, &theirs).await.status, 303);
     let own = [DENY_FORM[0], DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/own"), DENY_FORM[4]];
     let clash = ada.submit_form_to(path, &mine, path, &own).await;
@@ -278,9 +330,13 @@ async fn explanation_names_deciding_policy() {
 async fn users_see_realm_defined_scope_descriptions() {
     let fixture = setup();
     let ada = fixture.browser("ada");
-    let created = ada.open_and_submit("/access/scopes/new", &[("scope", "beam.control"), ("words", "move the beam")]).await;
+    let created =
+        ada.open_and_submit("/access/scopes/new", &[("scope", "beam.control"), ("words", "move the beam")]).await;
     let list = follow_redirect(&ada, created).await;
-    assert!(page_text(&list).contains("It can move the beam.") && page_text(&list).contains("It can know who you are here."));
+    assert!(
+        page_text(&list).contains("It can move the beam.")
+            && page_text(&list).contains("It can know who you are here.")
+    );
     let changed = ada.open_and_submit("/access/scopes/1", &[("words", "stop the beam")]).await;
     assert!(page_text(&follow_redirect(&ada, changed).await).contains("It can stop the beam."));
     let usual = ada.open_and_submit("/access/scopes/email", &[("words", "write to you")]).await;
@@ -358,6 +414,10 @@ async fn different_controls_have_different_labels() {
         "/access/why?person=mira&application=rucio",
         "/access/why?person=mir&application=data",
     ] {
-        assert!(find_ambiguous_names(&ada.get(path).await.text).is_empty(), "{path}: {:#?}", find_ambiguous_names(&ada.get(path).await.text));
+        assert!(
+            find_ambiguous_names(&ada.get(path).await.text).is_empty(),
+            "{path}: {:#?}",
+            find_ambiguous_names(&ada.get(path).await.text)
+        );
     }
 }

@@ -8,20 +8,24 @@ use axum::response::Response;
 use futures::stream::{self, StreamExt as _};
 use raft_store_core::AbortError;
 use woad_identity::audit::AuditEventBody;
-use woad_ui::error::PageError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
 use woad_ui::{csv, time_format};
 
-use super::filter::AuditFilter;
-use super::scan::{EventBatch, scan_events};
+use super::filter::AuditFilterForm;
 use super::formatter::EventFormatter;
+use super::scan::{EventBatch, scan_events};
 
 /// The number of events per batch.
 const BATCH_SIZE: usize = 1000;
 /// The CSV columns. The first and the last two are machine-readable.
 const CSV_HEADERS: [&str; 6] = ["time", "what", "by", "address", "event", "object"];
 
-fn csv_row(formatter: &EventFormatter<'_, '_>, at_ms: u64, body: Option<&AuditEventBody<'_>>) -> Result<String, AbortError> {
+fn csv_row(
+    formatter: &EventFormatter<'_, '_>,
+    at_ms: u64,
+    body: Option<&AuditEventBody<'_>>,
+) -> Result<String, AbortError> {
     let ip = body.and_then(|body| body.address).map(|ip| ip.to_string()).unwrap_or_default();
     let (event, object) = body.map_or(("", ""), |body| (&body.what, &body.object));
     Ok(csv::format_row([
@@ -35,7 +39,7 @@ fn csv_row(formatter: &EventFormatter<'_, '_>, at_ms: u64, body: Option<&AuditEv
 }
 
 /// Streams all events that match the filter.
-pub(super) async fn download(visitor: AuthenticatedRequest, filter: AuditFilter) -> Result<Response, PageError> {
+pub(super) async fn download(visitor: AuthenticatedRequest, filter: AuditFilterForm) -> Result<Response, PageError> {
     // Read the first batch now, so that a storage failure yields an error page instead of a broken file.
     let EventBatch { rows, next } = scan_events(&visitor, &filter, (None, BATCH_SIZE), csv_row).await?;
     let rest = stream::try_unfold((visitor, filter, next), |(visitor, filter, next)| async move {

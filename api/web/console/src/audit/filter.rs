@@ -4,13 +4,13 @@ use raft_store_core::{AbortError, Timestamp, View};
 use woad_http::page::PageErrorKind;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::audit::{EventName, AuditFilter};
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::input::FormInput;
-use woad_ui::expiry_date::parse_end_of_day;
-use woad_ui::i18n::Lang;
+use woad_identity::audit::{AuditFilter, EventName};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::FormInput;
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 
@@ -25,7 +25,7 @@ pub(super) const KIND: &str = "kind";
 
 /// The criteria that select audit events.
 #[derive(Default)]
-pub(super) struct AuditFilter {
+pub(super) struct AuditFilterForm {
     person: Option<UserId>,
     actor: Option<String>,
     event: Option<EventName>,
@@ -49,7 +49,7 @@ fn resolve_user(reader: ReadAccess<'_, View<'_>>, text: &str) -> Result<Option<U
     })
 }
 
-impl AuditFilter {
+impl AuditFilterForm {
     /// Parses the filter from the query string.
     ///
     /// # Errors

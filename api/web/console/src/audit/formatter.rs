@@ -13,7 +13,7 @@ use woad_identity::access::ReadAccess;
 use woad_identity::audit::{AuditActor, AuditEventBody};
 use woad_identity::{ClientId, GroupId, UserId};
 use woad_ui::client_summary;
-use woad_ui::html::{escape_text, message_with_html, isolate};
+use woad_ui::html::{escape_text, isolate, message_with_html};
 use woad_ui::i18n::Lang;
 
 use super::messages::EVENT_MESSAGES;
@@ -119,7 +119,8 @@ impl EventFormatter<'_, '_> {
             None => event == body.what,
         };
         if let Some((_, message, args)) = EVENT_MESSAGES.iter().find(|(event, ..)| is_match(event)) {
-            let names: Result<Option<Vec<_>>, AbortError> = args.iter().map(|arg| self.resolve_arg(*arg, body)).collect();
+            let names: Result<Option<Vec<_>>, AbortError> =
+                args.iter().map(|arg| self.resolve_arg(*arg, body)).collect();
             if let Some(names) = names? {
                 return Ok(EventMessage { message, names });
             }
@@ -140,14 +141,18 @@ impl EventFormatter<'_, '_> {
             "client" => linked("history-by", self.client_link(id)?),
             "operator" => linked("history-by-operator", LinkedName::plain(&**id)),
             "anonymous" => EventMessage::without_args("history-by-nobody"),
-            _ => job
-                .strip_prefix("idm:")
-                .map_or(EventMessage::without_args("history-by-itself"), |id| linked("history-by", LinkedName::plain(id))),
+            _ => job.strip_prefix("idm:").map_or(EventMessage::without_args("history-by-itself"), |id| {
+                linked("history-by", LinkedName::plain(id))
+            }),
         })
     }
 
     /// Resolves one message argument. Returns `None` if the event lacks that detail.
-    fn resolve_arg(&self, arg: MessageArg, body: &AuditEventBody<'_>) -> Result<Option<(&'static str, LinkedName)>, AbortError> {
+    fn resolve_arg(
+        &self,
+        arg: MessageArg,
+        body: &AuditEventBody<'_>,
+    ) -> Result<Option<(&'static str, LinkedName)>, AbortError> {
         let (name, detail) = arg.keys();
         let id = if detail.is_empty() { Some(&*body.object) } else { body.changes.get(detail).and_then(Value::as_str) };
         let Some(id) = id else { return Ok(None) };
@@ -176,7 +181,10 @@ impl EventFormatter<'_, '_> {
     fn client_link(&self, id: &str) -> Result<LinkedName, AbortError> {
         let found = ClientId::parse(id).ok().map(|id| self.seen.client(&id)).transpose()?.flatten();
         let Some(client) = found else { return Ok(LinkedName::plain(id)) };
-        Ok(LinkedName { unseen: id.to_owned(), ..LinkedName::link(client_summary::display_name(&client), href(&client.key.1, "")) })
+        Ok(LinkedName {
+            unseen: id.to_owned(),
+            ..LinkedName::link(client_summary::display_name(&client), href(&client.key.1, ""))
+        })
     }
 
     /// Returns the display name of a role as events record it: `auditor`, `manager:` followed by a group ID, or one of

@@ -1,6 +1,6 @@
 //! The message for each kind of event in an organisation's audit log.
 
-use super::formatter::MessageArg::{self, Client, Group, User, Role, Text};
+use super::formatter::MessageArg::{self, Client, Group, Role, Text, User};
 
 /// The event name, its message key and the message's arguments. A word after a space restricts the row to events with
 /// that `kind` in their details.

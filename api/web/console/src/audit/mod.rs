@@ -2,11 +2,11 @@
 
 mod export;
 mod filter;
+mod formatter;
+mod messages;
 mod recent;
 mod scan;
-mod messages;
 mod show;
-mod formatter;
 
 #[cfg(test)]
 mod tests;

@@ -4,8 +4,8 @@ use askama::filters::Safe;
 use raft_store_core::{AbortError, View};
 use woad_identity::access::Permission;
 use woad_identity::audit::AuditFilter;
-use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::time_format::{self, FormattedTime};
 
 use super::formatter::{EventFormatter, is_change, parse_body};
 
@@ -28,15 +28,21 @@ pub(crate) struct RecentChange {
 
 /// Returns at most `count` changes, newest first. Sign-ins and similar events do not count as changes. Returns nothing
 /// if the caller may not read the audit log.
-pub(crate) fn recent_changes(view: &View<'_>, visitor: &AuthenticatedRequest, count: usize) -> Result<Vec<RecentChange>, AbortError> {
+pub(crate) fn recent_changes(
+    view: &View<'_>,
+    visitor: &AuthenticatedRequest,
+    count: usize,
+) -> Result<Vec<RecentChange>, AbortError> {
     if !visitor.has_permission(view, Permission::ReadAudit)? {
         return Ok(Vec::new());
     }
     let lang = visitor.lang();
-    let formatter = EventFormatter { seen: visitor.authorize_read(view, Permission::ReadAudit)?, lang, viewer: visitor.user_id() };
+    let formatter =
+        EventFormatter { seen: visitor.authorize_read(view, Permission::ReadAudit)?, lang, viewer: visitor.user_id() };
     let (mut changes, mut before) = (Vec::new(), None);
     for _ in 0..MAX_SCANNED / BATCH_SIZE {
-        let found = formatter.seen.audit_events(&AuditFilter { before, limit: BATCH_SIZE, ..AuditFilter::default() })?;
+        let found =
+            formatter.seen.audit_events(&AuditFilter { before, limit: BATCH_SIZE, ..AuditFilter::default() })?;
         for event in &found.events {
             let Some(body) = parse_body(event).filter(|body| is_change(&body.what)) else { continue };
             changes.push(RecentChange {

@@ -3,10 +3,10 @@
 use raft_store_core::{AbortError, View};
 use woad_identity::access::Permission;
 use woad_identity::audit::AuditEventBody;
-use woad_ui::error::PageError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
 
-use super::filter::AuditFilter;
+use super::filter::AuditFilterForm;
 use super::formatter::{EventFormatter, parse_body};
 
 /// The rows that one scan found, and the position to continue from (`None` at the end of the log).
@@ -19,7 +19,7 @@ pub(super) struct EventBatch<T> {
 /// body.
 pub(super) async fn scan_events<T: Send>(
     visitor: &AuthenticatedRequest,
-    filter: &AuditFilter,
+    filter: &AuditFilterForm,
     (before, limit): (Option<u64>, usize),
     row: impl Fn(&EventFormatter<'_, '_>, u64, Option<&AuditEventBody<'_>>) -> Result<T, AbortError> + Send + Sync,
 ) -> Result<EventBatch<T>, PageError> {

@@ -8,20 +8,20 @@ use raft_store_core::AbortError;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::audit::AuditEventBody;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::input::FormInput;
-use woad_ui::menu::MenuSection;
-use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::pagination::{self, Pagination};
 use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, page};
+use woad_ui::menu::MenuSection;
+use woad_ui::pagination::{self, Pagination};
+use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::{page, urls};
 
 use super::export;
-use super::filter::{AuditFilter, KIND, build_inputs};
-use super::scan::scan_events;
+use super::filter::{AuditFilterForm, KIND, build_inputs};
 use super::formatter::EventFormatter;
+use super::scan::scan_events;
 
 /// The maximum number of scans for one page.
 const MAX_SCANS: usize = 10;
@@ -61,7 +61,11 @@ struct AuditEventRow {
 }
 
 impl AuditEventRow {
-    fn from_event(formatter: &EventFormatter<'_, '_>, at_ms: u64, body: Option<&AuditEventBody<'_>>) -> Result<Self, AbortError> {
+    fn from_event(
+        formatter: &EventFormatter<'_, '_>,
+        at_ms: u64,
+        body: Option<&AuditEventBody<'_>>,
+    ) -> Result<Self, AbortError> {
         Ok(Self {
             what: formatter.describe_event(body)?.html(formatter.lang),
             by: formatter.describe_actor(body)?.html(formatter.lang),
@@ -74,7 +78,7 @@ impl AuditEventRow {
 /// Renders one page of the audit log, or returns all matching events as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let filter = AuditFilter::from_query(&visitor).await?;
+    let filter = AuditFilterForm::from_query(&visitor).await?;
     if visitor.query_param("as") == "csv" && filter.faults.is_empty() {
         return export::download(visitor, filter).await;
     }
@@ -83,7 +87,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let mut next = visitor.query_param("after").parse().ok();
     if filter.faults.is_empty() {
         for _ in 0..MAX_SCANS {
-            let found = scan_events(&visitor, &filter, (next, page_size.saturating_sub(rows.len())), AuditEventRow::from_event).await?;
+            let found =
+                scan_events(&visitor, &filter, (next, page_size.saturating_sub(rows.len())), AuditEventRow::from_event)
+                    .await?;
             rows.extend(found.rows);
             next = found.next;
             if next.is_none() || rows.len() >= page_size {
@@ -102,7 +108,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let paging = Pagination::from_cursor(call, next.map(|next| next.to_string()).as_deref());
     let template = AuditLogPage {
         shell: visitor.read(|view| visitor.shell(view, MenuSection::Audit)).await?,
-        kinds: KINDS.map(|(name, key)| (urls::with_parameters(call, &[(KIND, name)]), lang.text(key), kind == name)).into(),
+        kinds: KINDS
+            .map(|(name, key)| (urls::with_parameters(call, &[(KIND, name)]), lang.text(key), kind == name))
+            .into(),
         inputs: build_inputs(lang, &visitor),
         kind: kind.to_owned(),
         paging: if rows.is_empty() { paging } else { paging.with_sizes(call, rows.len()).with_csv(call) },

@@ -10,7 +10,7 @@ use woad_identity::user::{self, Provenance};
 use woad_identity::{Caller, GroupId};
 
 use super::messages::EVENT_MESSAGES;
-use crate::testing::{ADA, BEN, MIRA, PageExt, ConsoleFixture, vo};
+use crate::testing::{ADA, BEN, ConsoleFixture, MIRA, PageExt, vo};
 
 const ATLAS: GroupId = GroupId([7; 16]);
 
@@ -19,7 +19,9 @@ fn fixture_with_events() -> ConsoleFixture {
     let fixture = ConsoleFixture::new();
     let new = NewGroup { id: ATLAS, name: "atlas".into(), ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
-    fixture.run_operation(|tx| group::add_member(tx, &vo(), MIRA, ATLAS, None, Provenance::Administrator, &Caller::system()));
+    fixture.run_operation(|tx| {
+        group::add_member(tx, &vo(), MIRA, ATLAS, None, Provenance::Administrator, &Caller::system())
+    });
     fixture.advance_time(Duration::from_secs(24 * 3600));
     let session = fixture.sign_in_user("ada");
     let hash = session.hash();
@@ -107,7 +109,14 @@ async fn only_administrators_and_auditors_read_audit_log() {
     assert_eq!(fixture.browser("mira").get("/history").await.status, 403);
     fixture.run_operation(|tx| {
         let role = woad_identity::role::Role::Auditor;
-        woad_identity::role::grant(tx, &vo(), role, woad_identity::role::RoleHolder::User(MIRA), None, &Caller::system())
+        woad_identity::role::grant(
+            tx,
+            &vo(),
+            role,
+            woad_identity::role::RoleHolder::User(MIRA),
+            None,
+            &Caller::system(),
+        )
     });
     let page = fixture.browser("mira").get("/history").await;
     assert!(page.contains_text("was suspended</td><td><a href=\"/people/"), "{}", page.text);

@@ -5,8 +5,8 @@ use woad_identity::client::{InvalidClientError, is_redirect_uri};
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 
+use super::inputs::{CONTACTS, HOME_PAGE, NAME, REDIRECT_URIS, SCOPE};
 use super::urls::parse_urls;
-use super::inputs::{REDIRECT_URIS, CONTACTS, HOME_PAGE, NAME, SCOPE};
 
 /// The ID of the form itself, for errors that belong to no field.
 pub(crate) const FORM: &str = "application";
@@ -14,8 +14,12 @@ pub(crate) const FORM: &str = "application";
 /// Converts a domain error to a form error on the field that caused it.
 pub(crate) fn to_form_errors(lang: Lang, form: &Form, invalid: &InvalidClientError) -> FormErrors {
     if invalid.needs_administrator() {
-        let inputs =
-            [("client_name", NAME), ("redirect_uris", REDIRECT_URIS), ("client_uri", HOME_PAGE), ("contacts", CONTACTS)];
+        let inputs = [
+            ("client_name", NAME),
+            ("redirect_uris", REDIRECT_URIS),
+            ("client_uri", HOME_PAGE),
+            ("contacts", CONTACTS),
+        ];
         let input = inputs.into_iter().find(|(field, _)| *field == invalid.field).map_or(FORM, |(_, input)| input);
         return FormErrors::single(input, lang.text("client-form-needs-administrator"));
     }

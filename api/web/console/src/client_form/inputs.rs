@@ -5,8 +5,8 @@ use woad_admin_api::client::ClientTemplate;
 use woad_http::Form;
 use woad_identity::client::{Client, GrantType};
 use woad_identity::text::trim;
-use woad_ui::input::{InputChoice, FormInput, InputKind};
 use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::urls::parse_urls;
 
@@ -88,15 +88,40 @@ impl ClientFormInputs {
             hint: lang.text(hint),
             ..FormInput::from_stored(id, lang.text(label), value)
         };
-        let name = input(NAME, "client-form-name", "client-form-name-hint", single_line("text", 256), &client.client_name);
+        let name =
+            input(NAME, "client-form-name", "client-form-name-hint", single_line("text", 256), &client.client_name);
         let redirect_uris = client.redirect_uris.join("\n");
         let contacts = client.contacts.join("\n");
         [
             FormInput { required: true, ..name },
-            input(REDIRECT_URIS, "client-form-addresses", "client-form-addresses-hint", multiline(MAX_MULTILINE_LENGTH), &redirect_uris),
-            input(SCOPE, "client-form-scope", "client-form-scope-hint", single_line("url", MAX_MULTILINE_LENGTH), &client.scope),
-            input(HOME_PAGE, "client-form-home", "client-form-home-hint", single_line("url", MAX_URL_LENGTH), &client.client_uri),
-            input(CONTACTS, "client-form-contacts", "client-form-contacts-hint", multiline(MAX_MULTILINE_LENGTH), &contacts),
+            input(
+                REDIRECT_URIS,
+                "client-form-addresses",
+                "client-form-addresses-hint",
+                multiline(MAX_MULTILINE_LENGTH),
+                &redirect_uris,
+            ),
+            input(
+                SCOPE,
+                "client-form-scope",
+                "client-form-scope-hint",
+                single_line("url", MAX_MULTILINE_LENGTH),
+                &client.scope,
+            ),
+            input(
+                HOME_PAGE,
+                "client-form-home",
+                "client-form-home-hint",
+                single_line("url", MAX_URL_LENGTH),
+                &client.client_uri,
+            ),
+            input(
+                CONTACTS,
+                "client-form-contacts",
+                "client-form-contacts-hint",
+                multiline(MAX_MULTILINE_LENGTH),
+                &contacts,
+            ),
         ]
     }
 }
@@ -109,7 +134,10 @@ pub(crate) fn non_empty_lines(text: &str) -> Vec<String> {
 /// Parses the fields of a new client from the form, keyed by their names in the client record.
 pub(crate) fn parse_client_fields(form: &Form) -> Map<String, Value> {
     let submitted = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
-    let kind = KINDS.into_iter().find(|(value, ..)| *value == submitted(KIND)).map_or(ClientTemplate::Web, |(_, kind, ..)| kind);
+    let kind = KINDS
+        .into_iter()
+        .find(|(value, ..)| *value == submitted(KIND))
+        .map_or(ClientTemplate::Web, |(_, kind, ..)| kind);
     let mut fields = kind.default_fields();
     fields.insert("client_name".to_owned(), submitted(NAME).into());
     for (name, text) in [("scope", submitted(SCOPE)), ("client_uri", parse_urls(&submitted(HOME_PAGE)).join(" "))] {
@@ -118,7 +146,8 @@ pub(crate) fn parse_client_fields(form: &Form) -> Map<String, Value> {
         }
     }
     // A service has no redirect URIs. The field is hidden, but may still hold text typed earlier.
-    let redirect_uris = if kind == ClientTemplate::Service { Vec::new() } else { parse_urls(&submitted(REDIRECT_URIS)) };
+    let redirect_uris =
+        if kind == ClientTemplate::Service { Vec::new() } else { parse_urls(&submitted(REDIRECT_URIS)) };
     for (name, all) in [("redirect_uris", redirect_uris), ("contacts", non_empty_lines(&submitted(CONTACTS)))] {
         if !all.is_empty() {
             fields.insert(name.to_owned(), all.into());

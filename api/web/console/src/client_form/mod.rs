@@ -2,12 +2,14 @@
 //!
 //! The client's kind determines the other settings. The defaults are those of `woadctl client create --template`.
 
-mod urls;
 mod credentials;
 mod errors;
 mod inputs;
+mod urls;
 
-pub(crate) use urls::parse_urls;
 pub(crate) use credentials::ClientCredentialsPage;
 pub(crate) use errors::{FORM, to_form_errors};
-pub(crate) use inputs::{REDIRECT_URIS, CONTACTS, HOME_PAGE, NAME, ClientFormInputs, SCOPE, parse_client_fields, non_empty_lines};
+pub(crate) use inputs::{
+    CONTACTS, ClientFormInputs, HOME_PAGE, NAME, REDIRECT_URIS, SCOPE, non_empty_lines, parse_client_fields,
+};
+pub(crate) use urls::parse_urls;

@@ -13,21 +13,21 @@ use woad_identity::client::{self, ClientPatch, ClientSecret, CreateClientError, 
 use woad_identity::discovery::DISCOVERY_PATH;
 use woad_identity::token::JwtProfile;
 use woad_identity::{ClientId, realm};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::message_with_text;
 use woad_ui::input::FormInput;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
 use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{time_format, page};
+use woad_ui::menu::MenuSection;
+use woad_ui::{page, time_format};
 
 use super::href;
 use super::kind::ClientKind;
 use super::setting::{ClientJson, ClientSetting};
 use super::settings::{advanced_settings, claim_settings, other_scopes_setting};
-use crate::client_form::{self, ClientCredentialsPage, FORM, ClientFormInputs, SCOPE};
+use crate::client_form::{self, ClientCredentialsPage, ClientFormInputs, FORM, SCOPE};
 
 /// The form field with the new client's ID, so that submitting the form twice creates only one client.
 const ID: &str = "id";
@@ -58,7 +58,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 
 /// Returns the checkboxes and text fields that this page has in addition to the [`ClientFormInputs`].
 fn extra_settings(profile: JwtProfile, can_preapprove: bool) -> (Vec<ClientSetting>, Vec<ClientSetting>) {
-    let initial = advanced_settings(can_preapprove).into_iter().filter(|setting| INITIAL_SETTINGS.contains(&setting.id().as_str()));
+    let initial = advanced_settings(can_preapprove)
+        .into_iter()
+        .filter(|setting| INITIAL_SETTINGS.contains(&setting.id().as_str()));
     (claim_settings(profile).collect(), initial.chain([other_scopes_setting()]).collect())
 }
 
@@ -72,11 +74,17 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     Ok(page::render_console(status, &template))
 }
 
-fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, id: &ClientId, errors: FormErrors) -> Result<CreateClientPage, AbortError> {
+fn build_page(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    id: &ClientId,
+    errors: FormErrors,
+) -> Result<CreateClientPage, AbortError> {
     access::authorize(view, visitor.realm(), &visitor.caller, Permission::ManageClients)?;
     let (lang, form, realm) = (visitor.lang(), visitor.form(), &visitor.page.call.realm.row);
     let profile = realm.default_profile()?;
-    let can_preapprove = view.level() >= ClusterLevel::RELEASE_0_3 && visitor.has_permission(view, Permission::Administer)?;
+    let can_preapprove =
+        view.level() >= ClusterLevel::RELEASE_0_3 && visitor.has_permission(view, Permission::Administer)?;
     let (learns, more) = extra_settings(profile, can_preapprove);
     let defaults = Kinds::Web.default_fields();
     let input = |setting: ClientSetting| {
@@ -163,7 +171,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     match result.await? {
         Ok(created) => render_credentials(&visitor, &id, &created, secret).await,
         Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => {
-            visitor.redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("applications-made-before"))).await
+            visitor
+                .redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("applications-made-before")))
+                .await
         }
         Err(CreateClientError::Invalid(invalid)) => {
             let errors = match invalid.field {

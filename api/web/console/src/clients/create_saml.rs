@@ -14,17 +14,17 @@ use woad_identity::client::{self, ClientSecret, CreateClientError, NewClient};
 use woad_identity::discovery::endpoint_url;
 use woad_identity::saml_idp::METADATA_PATH;
 use woad_identity::token::JwtProfile;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::input::FormInput;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::page;
 use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 
 use super::href;
-use super::setting::{ClientJson, SettingTarget, ClientSetting};
+use super::setting::{ClientJson, ClientSetting, SettingTarget};
 use super::settings::saml_settings;
 use crate::client_form::FORM;
 
@@ -51,7 +51,10 @@ fn new_client_id(visitor: &AuthenticatedRequest) -> Result<ClientId, PageError> 
     }
 }
 
-fn load_settings(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<(JwtProfile, Vec<ClientSetting>, Vec<ClientSetting>), AbortError> {
+fn load_settings(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+) -> Result<(JwtProfile, Vec<ClientSetting>, Vec<ClientSetting>), AbortError> {
     access::authorize(view, visitor.realm(), &visitor.caller, Permission::ManageClients)?;
     let profile = visitor.page.call.realm.row.default_profile()?;
     let (first, more) = saml_settings(profile, visitor.has_permission(view, Permission::Administer)?);
@@ -71,8 +74,19 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         let [first, learns, more] = [first, learns, more].map(|all: Vec<_>| all.into_iter().map(input).collect());
         let shell = PageLayout { failed: !errors.is_empty(), ..visitor.shell(view, MenuSection::Applications)? };
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-        let (by, metadata_url) = (visitor.user_id().to_string(), endpoint_url(&visitor.page.call.realm.row.issuer, METADATA_PATH));
-        Ok(CreateSamlClientPage { shell, csrf, by, id: id.to_string(), ours: metadata_url, first, learns, more, faults: errors.clone() })
+        let (by, metadata_url) =
+            (visitor.user_id().to_string(), endpoint_url(&visitor.page.call.realm.row.issuer, METADATA_PATH));
+        Ok(CreateSamlClientPage {
+            shell,
+            csrf,
+            by,
+            id: id.to_string(),
+            ours: metadata_url,
+            first,
+            learns,
+            more,
+            faults: errors.clone(),
+        })
     });
     Ok(page::render_console(if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST }, &template.await?))
 }
@@ -108,10 +122,15 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(_) => "applications-saml-made",
         Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => "applications-made-before",
         Err(CreateClientError::Invalid(invalid)) => {
-            let field =
-                all.iter().find(|setting| setting.matches_field(invalid.field)).map_or_else(|| FORM.to_owned(), ClientSetting::id);
-            return render(&visitor, FormErrors::single(field, lang.with("client-form-wrong", "what", invalid.to_string())))
-                .await;
+            let field = all
+                .iter()
+                .find(|setting| setting.matches_field(invalid.field))
+                .map_or_else(|| FORM.to_owned(), ClientSetting::id);
+            return render(
+                &visitor,
+                FormErrors::single(field, lang.with("client-form-wrong", "what", invalid.to_string())),
+            )
+            .await;
         }
     };
     visitor.redirect_with_outcome(&href(&new.id, ""), FlashMessage::success(lang.text(message_key))).await

@@ -6,14 +6,14 @@ use woad_http::page::PageCall;
 use woad_identity::access::Permission;
 use woad_identity::client;
 use woad_identity::references::ReferenceTarget;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::html::plain;
 use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::{load_impact, not_found_error, href, path_client_id};
+use super::{href, load_impact, not_found_error, path_client_id};
 use crate::referrers::DeletionNotice;
 
 /// Deletes a client after confirmation.
@@ -22,7 +22,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
     let impact = load_impact(&visitor, &id).await?;
     if !visitor.has_confirmed(&impact.confirmation_token()) {
-        let notice = DeletionNotice::read(&visitor, Permission::ManageClients, &[ReferenceTarget::Client(id.to_string())]).await?;
+        let notice =
+            DeletionNotice::read(&visitor, Permission::ManageClients, &[ReferenceTarget::Client(id.to_string())])
+                .await?;
         let mut paragraphs = impact.paragraphs(lang, lang.text("applications-delete-words"));
         paragraphs.extend(notice.cascade.as_deref().map(plain));
         let prompt = ConfirmationPrompt {

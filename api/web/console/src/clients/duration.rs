@@ -63,7 +63,11 @@ mod tests {
             ("", 0, ""),
             ("0s", 0, ""),
         ] {
-            assert_eq!((parse_duration(typed), format_duration(expected).as_str()), (Some(expected), formatted), "{typed}");
+            assert_eq!(
+                (parse_duration(typed), format_duration(expected).as_str()),
+                (Some(expected), formatted),
+                "{typed}"
+            );
         }
         for bad in ["soon", "5", "-1h", "99999999999d", "1 x"] {
             assert_eq!(parse_duration(bad), None, "{bad}");

@@ -3,28 +3,30 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{AbortError, PermissionDenial, ClusterLevel, Read, StoredRecord, TxDecision, View};
+use raft_store_core::{AbortError, ClusterLevel, PermissionDenial, Read, StoredRecord, TxDecision, View};
 use serde_json::Value;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::{Permission, can_manage_client};
-use woad_identity::client::{self, ClientPatch, Clients, InvalidClientError, ClientOperationError, is_redirect_uri, to_object};
+use woad_identity::client::{
+    self, ClientOperationError, ClientPatch, Clients, InvalidClientError, is_redirect_uri, to_object,
+};
 use woad_identity::token::JwtProfile;
 use woad_identity::{ClientId, realm};
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::input::FormInput;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::FormInput;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
 use woad_ui::{client_summary, page};
 
-use super::setting::{ClientJson, SettingTarget, ClientSetting};
+use super::setting::{ClientJson, ClientSetting, SettingTarget};
 use super::settings::{SettingsSection, saml_settings};
-use super::{not_found_error, href, find_client, path_client_id};
+use super::{find_client, href, not_found_error, path_client_id};
 use crate::client_form::FORM;
 
 /// The form field that selects the settings section.
@@ -69,13 +71,22 @@ struct EditableClient {
 }
 
 impl EditableClient {
-    fn load(visitor: &AuthenticatedRequest, read: &impl Read, id: &ClientId, section: SettingsSection) -> Result<Option<Self>, AbortError> {
+    fn load(
+        visitor: &AuthenticatedRequest,
+        read: &impl Read,
+        id: &ClientId,
+        section: SettingsSection,
+    ) -> Result<Option<Self>, AbortError> {
         let Some(client) = find_client(visitor, read, id)? else { return Ok(None) };
         let Ok(Value::Object(fields)) = serde_json::to_value(to_object(id, &client.row)?) else { return Ok(None) };
         let profile = JwtProfile::choose(&client.row.scopes()?, visitor.page.call.realm.row.default_profile()?);
-        let can_preapprove = read.level() >= ClusterLevel::RELEASE_0_3 && visitor.has_permission(read, Permission::Administer)?;
-        let (mut first, mut more) =
-            if client.row.saml.is_some() { saml_settings(profile, can_preapprove) } else { section.settings(profile, can_preapprove) };
+        let can_preapprove =
+            read.level() >= ClusterLevel::RELEASE_0_3 && visitor.has_permission(read, Permission::Administer)?;
+        let (mut first, mut more) = if client.row.saml.is_some() {
+            saml_settings(profile, can_preapprove)
+        } else {
+            section.settings(profile, can_preapprove)
+        };
         first.retain(|setting| (setting.counts)(&client.row));
         more.retain(|setting| (setting.counts)(&client.row));
         Ok(Some(Self { client, fields, profile, first, more }))
@@ -122,7 +133,10 @@ impl EditableClient {
             ("contacts", _) => lang.text("client-form-wrong-contacts"),
             _ => lang.with("client-form-wrong", "what", invalid.to_string()),
         };
-        ClientFormError { faults: FormErrors::single(field.unwrap_or_else(|| FORM.to_owned()), message), ..ClientFormError::default() }
+        ClientFormError {
+            faults: FormErrors::single(field.unwrap_or_else(|| FORM.to_owned()), message),
+            ..ClientFormError::default()
+        }
     }
 }
 
@@ -133,7 +147,12 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     render(&visitor, &path_client_id(&visitor)?, section, &ClientFormError::default()).await
 }
 
-async fn render(visitor: &AuthenticatedRequest, id: &ClientId, section: SettingsSection, form_error: &ClientFormError) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    id: &ClientId,
+    section: SettingsSection,
+    form_error: &ClientFormError,
+) -> Result<Response, PageError> {
     let status = if form_error.faults.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     let template = visitor.read(|view| build_page(visitor, view, id, section, form_error)).await?;
     Ok(page::render_console(status, &template.ok_or_else(|| not_found_error(visitor))?))
@@ -152,7 +171,8 @@ fn build_page(
     }
     let lang = visitor.lang();
     let input = |setting: &ClientSetting| {
-        let mut input = setting.input(lang, &setting.value(&editable.fields, editable.profile)).with_submitted(visitor.form());
+        let mut input =
+            setting.input(lang, &setting.value(&editable.fields, editable.profile)).with_submitted(visitor.form());
         // A user who saves again has seen the conflicting value and may overwrite it.
         if let Some((_, theirs)) = form_error.conflicts.iter().find(|(field, _)| *field == input.id) {
             input.was = Some(theirs.clone());
@@ -161,8 +181,12 @@ fn build_page(
     };
     let is_scope = |setting: &&ClientSetting| matches!(setting.of, SettingTarget::Scope(_));
     let shell = PageLayout { failed: !form_error.faults.is_empty(), ..visitor.shell(view, MenuSection::Applications)? };
-    let others = SettingsSection::OTHERS.into_iter().filter(|_| section == SettingsSection::General && editable.client.row.saml.is_none());
-    let other = |(_, name, message): (SettingsSection, &str, &str)| (href(id, &format!("/change?{PART}={name}")), lang.text(message));
+    let others = SettingsSection::OTHERS
+        .into_iter()
+        .filter(|_| section == SettingsSection::General && editable.client.row.saml.is_none());
+    let other = |(_, name, message): (SettingsSection, &str, &str)| {
+        (href(id, &format!("/change?{PART}={name}")), lang.text(message))
+    };
     Ok(Some(EditClientPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         shell,
@@ -200,7 +224,10 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             Ok(patch) => patch,
             Err(error) => {
                 let message = lang.with("client-form-wrong", "what", error.to_string());
-                return reject(ClientFormError { faults: FormErrors::single(FORM, message), ..ClientFormError::default() });
+                return reject(ClientFormError {
+                    faults: FormErrors::single(FORM, message),
+                    ..ClientFormError::default()
+                });
             }
         };
         let result = client::update(tx, &realm, &id, &patch, &visitor.caller)?;
@@ -212,7 +239,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }))
     });
     match result.await? {
-        Ok(()) => visitor.redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("applications-saved"))).await,
+        Ok(()) => {
+            visitor.redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("applications-saved"))).await
+        }
         Err(form_error) if form_error.not_found => Err(not_found_error(&visitor)),
         Err(form_error) => render(&visitor, &id, section, &form_error).await,
     }

@@ -7,10 +7,12 @@ use raft_store_core::{Read, StoredRecord};
 use serde_json::{Value, json};
 use url::Url;
 use woad_identity::audience::Audience;
-use woad_identity::authorize::{self, ConsentApproval, AuthorizeContext, AuthorizationRequest, CodeSeed, ConsentSource, AuthorizeDecision};
+use woad_identity::authorize::{
+    self, AuthorizationRequest, AuthorizeContext, AuthorizeDecision, CodeSeed, ConsentApproval, ConsentSource,
+};
 use woad_identity::client::{
-    AuthMethod, AuthenticatedClient, ClientPatch, Clients, GrantType, NewClient, PresentedCredentials, ClientProof, SupportedGrant,
-    authenticate, to_object,
+    AuthMethod, AuthenticatedClient, ClientPatch, ClientProof, Clients, GrantType, NewClient, PresentedCredentials,
+    SupportedGrant, authenticate, to_object,
 };
 use woad_identity::code::{self, PresentedCode, RedeemedGrant};
 use woad_identity::consent::ConsentDuration;
@@ -21,17 +23,17 @@ use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
 use woad_identity::refresh::{self, PresentedRefresh};
 use woad_identity::session::{self, LiveSession};
-use woad_identity::token::{self, IdTokenRequest, PreviewRequest, JwtProfile};
+use woad_identity::token::{self, IdTokenRequest, JwtProfile, PreviewRequest};
 use woad_identity::{Caller, ClientId, realm};
 use woad_test_realm::client_secret;
 use woad_ui::client_summary::ClientSummary;
-use woad_ui::scopes::CustomScopeDescriptions;
 use woad_ui::i18n::Lang;
+use woad_ui::scopes::CustomScopeDescriptions;
 
 use super::setting::{ClientJson, ClientSetting};
 use super::settings::SettingsSection;
 use super::tests::save;
-use crate::testing::{MIRA, ConsoleFixture, vo};
+use crate::testing::{ConsoleFixture, MIRA, vo};
 
 /// Settings that affect only the token endpoint or the outbox. Those crates have their own tests for them.
 const TESTED_ELSEWHERE: [&str; 10] = [
@@ -79,7 +81,8 @@ impl ClientProbe<'_> {
     /// Runs an authorization request and returns its outcome and the authorization code.
     fn sign_in(&self, redirect_uri: &str) -> (String, Option<String>) {
         let text = |name: &str, value: &str| (name.to_owned(), value.to_owned());
-        let query = [text("response_type", "code"), text("client_id", self.id.as_str()), text("redirect_uri", redirect_uri)];
+        let query =
+            [text("response_type", "code"), text("client_id", self.id.as_str()), text("redirect_uri", redirect_uri)];
         let (realm, request) = (self.realm(), AuthorizationRequest::parse(&query).unwrap().request);
         let evaluation = self.fixture.memory.with_view(|view| {
             let live = self.live_session(view);
@@ -90,7 +93,9 @@ impl ClientProbe<'_> {
             )
         });
         let approval = match evaluation.unwrap() {
-            AuthorizeDecision::Consent(ask) => Some(ConsentApproval { shown_scopes: ask.scopes, remember: ConsentDuration::Once }),
+            AuthorizeDecision::Consent(ask) => {
+                Some(ConsentApproval { shown_scopes: ask.scopes, remember: ConsentDuration::Once })
+            }
             AuthorizeDecision::Grant(_) => None,
             AuthorizeDecision::Login(_) => return ("login".into(), None),
             AuthorizeDecision::RedirectError { error, .. } => return (error.to_string(), None),
@@ -110,7 +115,8 @@ impl ClientProbe<'_> {
 
     fn authenticate_with(&self, method: AuthMethod) -> Option<AuthenticatedClient> {
         let secret = client_secret(self.id.as_str());
-        let presented = PresentedCredentials { client_id: self.id.as_str(), proof: ClientProof::Secret(secret.reveal(), method) };
+        let presented =
+            PresentedCredentials { client_id: self.id.as_str(), proof: ClientProof::Secret(secret.reveal(), method) };
         self.fixture.memory.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().ok()
     }
 
@@ -139,7 +145,8 @@ impl ClientProbe<'_> {
             claims.as_object_mut().unwrap().remove("jti");
             facts.insert("access token", claims.to_string());
             if redeemed.permit.has_id_token() {
-                let request = IdTokenRequest { nonce: None, auth_time: redeemed.auth_time_requested, access_token: "x" };
+                let request =
+                    IdTokenRequest { nonce: None, auth_time: redeemed.auth_time_requested, access_token: "x" };
                 let by = keys.id_token_signer(view, &realm.row, &row)?.unwrap();
                 let id_token = token::issue_id_token(&redeemed.permit, &request, &by, [4; 16]).unwrap();
                 facts.insert("ID token", id_token.rsplit_once('.').unwrap().0.to_owned());
@@ -147,10 +154,14 @@ impl ClientProbe<'_> {
             Ok(issued.sign(&signer).unwrap())
         });
         let access = access.unwrap();
-        let introspection = self.fixture.memory.with_view(|view| token::introspect(view, &realm, keys, client, &access)).unwrap();
+        let introspection =
+            self.fixture.memory.with_view(|view| token::introspect(view, &realm, keys, client, &access)).unwrap();
         facts.insert(
             "introspection",
-            introspection.map_or_else(|error| error.to_string(), |introspection| introspection.into_json()["active"].to_string()),
+            introspection.map_or_else(
+                |error| error.to_string(),
+                |introspection| introspection.into_json()["active"].to_string(),
+            ),
         );
         let Some(refresh) = redeemed.refresh else { return };
         let family = self.fixture.read_as_system(|reader| reader.refresh_token(redeemed.grant_id)).unwrap().family.row;
@@ -177,13 +188,15 @@ impl ClientProbe<'_> {
         let (realm, client) = (self.realm(), self.client());
         let mut facts = BTreeMap::new();
         let scopes = client.row.scopes().unwrap();
-        let client_text = ClientSummary::new(Lang::En, &CustomScopeDescriptions::default(), &realm.row, &client, &scopes).unwrap();
+        let client_text =
+            ClientSummary::new(Lang::En, &CustomScopeDescriptions::default(), &realm.row, &client, &scopes).unwrap();
         let links: Vec<String> = client_text.links.into_iter().map(|link| link.words + &link.href).collect();
         facts.insert("name", client.row.client_name.clone());
         facts.insert("about", format!("{links:?} {:?}", client_text.contacts.map(|contacts| contacts.0)));
         let grants = SupportedGrant::ALL.map(|served| {
             let user = Some(MIRA).filter(|_| served.grant_type() != GrantType::ClientCredentials);
-            let ask = PreviewRequest { client: &client, user, grant: served.grant_type(), scopes: None, expires_in: None };
+            let ask =
+                PreviewRequest { client: &client, user, grant: served.grant_type(), scopes: None, expires_in: None };
             self.fixture.memory.with_view(|view| token::preview_scopes(view, &realm, &ask)).unwrap().is_ok()
         });
         facts.insert("grants", format!("{grants:?}"));
@@ -200,7 +213,10 @@ impl ClientProbe<'_> {
         facts.insert("signed out", out.redirect.is_some().to_string());
         let request = AuthorizationRequest::parse_device_request(&self.id, &[]).unwrap();
         let seed = DeviceSeed { device_code: self.unique_bytes(), user_codes: [self.unique_bytes(); 4] };
-        let started = self.fixture.memory.run(|tx| device::create_authorization(tx, &realm, &client, &request, &seed, &Caller::system()));
+        let started = self
+            .fixture
+            .memory
+            .run(|tx| device::create_authorization(tx, &realm, &client, &request, &seed, &Caller::system()));
         facts.insert(
             "device",
             started.unwrap().map_or_else(|error| error.to_string(), |started| started.expires_in.to_string()),
@@ -246,12 +262,19 @@ async fn every_setting_changes_a_token_or_a_sign_in() {
     });
     let fields: ClientPatch = serde_json::from_value(fields).unwrap();
     let (mut number, mut idle) = (0, Vec::new());
-    for part in [SettingsSection::General, SettingsSection::Access, SettingsSection::Tokens, SettingsSection::Authentication] {
+    for part in
+        [SettingsSection::General, SettingsSection::Access, SettingsSection::Tokens, SettingsSection::Authentication]
+    {
         let (first, more) = part.settings(JwtProfile::Iam, true);
-        for setting in first.into_iter().chain(more).filter(|setting| !TESTED_ELSEWHERE.contains(&setting.id().as_str())) {
+        for setting in
+            first.into_iter().chain(more).filter(|setting| !TESTED_ELSEWHERE.contains(&setting.id().as_str()))
+        {
             number += 1;
             let id = ClientId::parse(&format!("s{number}")).unwrap();
-            fixture.insert_client("vo", &NewClient { id: id.clone(), fields: fields.clone(), dynamically_registered: false });
+            fixture.insert_client(
+                "vo",
+                &NewClient { id: id.clone(), fields: fields.clone(), dynamically_registered: false },
+            );
             let gets = ClientProbe { fixture: &fixture, id, session, keys: KeyCache::new() };
             let row = gets.client().row;
             assert!((setting.counts)(&row), "{} is offered", setting.id());

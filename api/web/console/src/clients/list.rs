@@ -11,18 +11,18 @@ use woad_http::page::PageCall;
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
 use woad_identity::client::Clients;
-use woad_ui::error::PageError;
-use woad_ui::menu::MenuSection;
-use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::pagination::{self, Pagination};
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, client_summary, csv, page};
+use woad_ui::error::PageError;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::pagination::{self, Pagination};
+use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::{client_summary, csv, page, urls};
 
-use super::search::{ClientMatch, ClientFilter, search_clients};
 use super::href;
 use super::kind::ClientKind;
+use super::search::{ClientFilter, ClientMatch, search_clients};
 
 #[derive(Template)]
 #[template(path = "applications.html")]
@@ -97,7 +97,12 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let found = search_clients(&visitor, text, client_filter, |client| ClientRow::from_client(lang, client)).await?;
     let (shell, can_create) = visitor
-        .read(|view| Ok((visitor.shell(view, MenuSection::Applications)?, visitor.has_permission(view, Permission::ManageClients)?)))
+        .read(|view| {
+            Ok((
+                visitor.shell(view, MenuSection::Applications)?,
+                visitor.has_permission(view, Permission::ManageClients)?,
+            ))
+        })
         .await?;
     let count = match &found {
         Some(all) if !text.is_empty() => lang.with("applications-count-found", "count", all.len()),
@@ -112,8 +117,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     page_rows.truncate(pagination::page_size(call));
     let next = page_rows.last().filter(|_| more).map(|last| format_cursor(&last.place));
     let paging = Pagination::from_cursor(call, next.as_deref()).with_sizes(call, page_rows.len());
-    let filter =
-        |(item, name, key): (ClientFilter, &str, &str)| (urls::with_parameters(call, &[("only", name)]), lang.text(key), item == client_filter);
+    let filter = |(item, name, key): (ClientFilter, &str, &str)| {
+        (urls::with_parameters(call, &[("only", name)]), lang.text(key), item == client_filter)
+    };
     let template = ClientListPage {
         shell,
         count,
@@ -140,7 +146,11 @@ fn format_count(lang: Lang, client_filter: ClientFilter, count: usize) -> String
 }
 
 /// Returns the list as CSV, with the details of each client. The columns have INDIGO IAM's names.
-async fn download_csv(visitor: &AuthenticatedRequest, text: &str, client_filter: ClientFilter) -> Result<Response, PageError> {
+async fn download_csv(
+    visitor: &AuthenticatedRequest,
+    text: &str,
+    client_filter: ClientFilter,
+) -> Result<Response, PageError> {
     let date = |ms: u64| if ms == 0 { String::new() } else { time_format::format_date(Lang::En, ms).datetime };
     let row = |client: &StoredRecord<Clients>| {
         let row = &client.row;

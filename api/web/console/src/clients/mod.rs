@@ -1,20 +1,20 @@
 //! `/applications`: administration of clients, both those that users sign in to and services that act without a user.
 
-mod edit;
-mod delete;
-mod revoke_tokens;
-pub(crate) mod search;
-mod kind;
 mod claim_scopes;
-mod list;
 mod create;
 mod create_saml;
+mod delete;
+mod duration;
+mod edit;
+mod kind;
+mod list;
 mod owners;
+mod revoke_tokens;
+pub(crate) mod search;
 mod secret;
 mod setting;
 mod settings;
 mod show;
-mod duration;
 mod status;
 
 #[cfg(test)]
@@ -30,12 +30,12 @@ use woad_http::{Route, Services};
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
 use woad_identity::client::Clients;
-use woad_identity::consent::{MAX_COUNTED_USERS, ClientUserCount};
+use woad_identity::consent::{ClientUserCount, MAX_COUNTED_USERS};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::error::PageError;
 use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
@@ -75,7 +75,11 @@ fn not_found_error(visitor: &AuthenticatedRequest) -> PageError {
 }
 
 /// Loads a client for a caller who may read all clients. Returns `None` if no client has this ID.
-fn find_client(visitor: &AuthenticatedRequest, read: &impl Read, id: &ClientId) -> Result<Option<StoredRecord<Clients>>, AbortError> {
+fn find_client(
+    visitor: &AuthenticatedRequest,
+    read: &impl Read,
+    id: &ClientId,
+) -> Result<Option<StoredRecord<Clients>>, AbortError> {
     visitor.authorize_read(read, Permission::ReadClients)?.client(id)
 }
 

@@ -9,11 +9,11 @@ use woad_identity::client::registration::{self, MAX_CLIENTS_PER_USER, MAX_OWNERS
 use woad_identity::text::trim;
 use woad_identity::user::Users;
 use woad_identity::{TxResult, UserId};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::{not_found_error, href, path_client_id};
+use super::{href, not_found_error, path_client_id};
 
 /// The form field with a username or an email address.
 const USER: &str = "person";
@@ -23,7 +23,11 @@ const REMOVE: &str = "remove";
 const RESTORE: &str = "again-id";
 
 /// Finds a user by username, or by an email address that only one user has.
-fn resolve_user(visitor: &AuthenticatedRequest, tx: &Tx<'_>, text: &str) -> Result<Option<StoredRecord<Users>>, AbortError> {
+fn resolve_user(
+    visitor: &AuthenticatedRequest,
+    tx: &Tx<'_>,
+    text: &str,
+) -> Result<Option<StoredRecord<Users>>, AbortError> {
     let reader = visitor.authorize_read(tx, Permission::ManageClients)?;
     if let Some(found) = reader.user_by_name(text)? {
         return Ok(Some(found));
@@ -49,7 +53,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let result = visitor.transact(|tx| registration::remove_owner(tx, visitor.realm(), &id, user, &visitor.caller));
         result.await?.map_err(|_| not_found_error(&visitor))?;
         let outcome = FlashMessage::success(lang.text("applications-owner-removed"));
-        return visitor.redirect_with_outcome(&back, outcome.with_undo(action_url, &[(RESTORE, &user.to_string())])).await;
+        return visitor
+            .redirect_with_outcome(&back, outcome.with_undo(action_url, &[(RESTORE, &user.to_string())]))
+            .await;
     }
     let (restored_id, text) = (by_id(RESTORE), trim(form.get(USER).unwrap_or_default()));
     let add = |tx: &mut Tx<'_>| -> TxResult<(UserId, String), OwnerError> {
@@ -68,7 +74,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }
         Err(OwnerError::ClientNotFound(_)) => return Err(not_found_error(&visitor)),
         Err(OwnerError::UserNotFound) => FlashMessage::failure(lang.with("applications-owner-unknown", "text", text)),
-        Err(OwnerError::TooManyOwners) => FlashMessage::failure(lang.with("applications-owners-many", "count", MAX_OWNERS)),
+        Err(OwnerError::TooManyOwners) => {
+            FlashMessage::failure(lang.with("applications-owners-many", "count", MAX_OWNERS))
+        }
         Err(OwnerError::TooManyClients) => {
             FlashMessage::failure(lang.with("applications-owner-has-many", "count", MAX_CLIENTS_PER_USER))
         }

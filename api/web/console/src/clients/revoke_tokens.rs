@@ -4,13 +4,13 @@ use axum::response::Response;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::client;
-use woad_ui::error::PageError;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::menu::MenuSection;
 
-use super::{load_impact, not_found_error, href, path_client_id};
+use super::{href, load_impact, not_found_error, path_client_id};
 
 /// Revokes the client's tokens after confirmation.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {

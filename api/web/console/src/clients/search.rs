@@ -1,12 +1,12 @@
 //! Searches clients by text and filter, ordered by name. A realm has at most a few thousand.
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, View};
-use woad_http::table_scan;
+use woad_http::scan_table;
 use woad_identity::ClientId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::client::{Client, ClientSearch, Clients, MAX_PAGE, SearchField};
-use woad_ui::error::PageError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
 
 /// The maximum number of clients scanned. Every record is read.
 const MAX_SCANNED: usize = 50_000;
@@ -71,17 +71,20 @@ pub(crate) async fn search_clients<T: Send>(
     filter: ClientFilter,
     to_item: impl Fn(&StoredRecord<Clients>) -> Result<T, AbortError> + Send + Sync,
 ) -> Result<Option<Vec<ClientMatch<T>>>, PageError> {
-    let search = ClientSearch { text: text.to_owned(), field: SearchField::NameOrRedirectUri, ..ClientSearch::default() };
+    let search =
+        ClientSearch { text: text.to_owned(), field: SearchField::NameOrRedirectUri, ..ClientSearch::default() };
     let now_ms = visitor.read(|view| Ok(view.now().0)).await?;
-    let page =
-        |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| reader.clients(after.map(|(_, id)| id), MAX_PAGE);
-    let keep = |_: ReadAccess<'_, View<'_>>, client: StoredRecord<Clients>| -> Result<Option<ClientMatch<T>>, AbortError> {
-        if !filter.matches(&client.row, now_ms) || search.match_client(&client).is_none() {
-            return Ok(None);
-        }
-        let item = to_item(&client)?;
-        Ok(Some(ClientMatch { place: (client.row.client_name.to_lowercase(), client.key.1), shown: item }))
+    let page = |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| {
+        reader.clients(after.map(|(_, id)| id), MAX_PAGE)
     };
+    let keep =
+        |_: ReadAccess<'_, View<'_>>, client: StoredRecord<Clients>| -> Result<Option<ClientMatch<T>>, AbortError> {
+            if !filter.matches(&client.row, now_ms) || search.match_client(&client).is_none() {
+                return Ok(None);
+            }
+            let item = to_item(&client)?;
+            Ok(Some(ClientMatch { place: (client.row.client_name.to_lowercase(), client.key.1), shown: item }))
+        };
     let (services, request) = (&visitor.page.services, visitor.page.call.context.store_request());
     let principal = (visitor.realm(), &visitor.caller, Permission::ReadClients);
     let found = scan_table::<Clients, _>(&services.store, &request, principal, MAX_SCANNED, page, keep).await;

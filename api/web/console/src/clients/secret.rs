@@ -6,18 +6,18 @@ use raft_store_core::AbortError;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
-use woad_identity::client::{self, ClientSecret, ClientOperationError, RevocationScope};
+use woad_identity::client::{self, ClientOperationError, ClientSecret, RevocationScope};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::html::{message_with_text, plain};
 use woad_ui::input::{FormInput, InputKind};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::menu::MenuSection;
 use woad_ui::{client_summary, page};
 
-use super::{not_found_error, href, find_client, path_client_id};
+use super::{find_client, href, not_found_error, path_client_id};
 use crate::client_form::ClientCredentialsPage;
 
 /// The checkbox that also revokes all of the client's tokens.
@@ -59,15 +59,19 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         };
         return visitor.render_confirmation(MenuSection::Applications, prompt).await;
     }
-    let revocation = if visitor.form().has(LEAKED) { RevocationScope::IncludingTokens } else { RevocationScope::SecretOnly };
+    let revocation =
+        if visitor.form().has(LEAKED) { RevocationScope::IncludingTokens } else { RevocationScope::SecretOnly };
     let secret = ClientSecret::from_random(&visitor.page.random()?);
-    let result =
-        visitor.transact(|tx| client::rotate_secret(tx, visitor.realm(), &id, &secret, revocation, &visitor.caller)).await?;
+    let result = visitor
+        .transact(|tx| client::rotate_secret(tx, visitor.realm(), &id, &secret, revocation, &visitor.caller))
+        .await?;
     match result {
         Ok(_) => {}
         Err(ClientOperationError::NotFound) => return Err(not_found_error(&visitor)),
         Err(ClientOperationError::Other(_)) => {
-            return visitor.redirect_with_outcome(&href(&id, ""), FlashMessage::failure(lang.text("applications-no-secret"))).await;
+            return visitor
+                .redirect_with_outcome(&href(&id, ""), FlashMessage::failure(lang.text("applications-no-secret")))
+                .await;
         }
     }
     let shell = visitor.read(|view| visitor.shell(view, MenuSection::Applications)).await?;

@@ -4,12 +4,12 @@ use serde_json::{Map, Value, json};
 use woad_identity::client::{Client, GrantType};
 use woad_identity::text::trim;
 use woad_identity::token::JwtProfile;
-use woad_ui::input::{InputChoice, FormInput, InputKind};
 use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::claim_scopes::scopes_for_profile;
-use super::duration::{parse_duration, format_duration};
-use crate::client_form::{parse_urls, non_empty_lines};
+use super::duration::{format_duration, parse_duration};
+use crate::client_form::{non_empty_lines, parse_urls};
 
 /// A client's fields, by their INDIGO IAM names.
 pub(super) type ClientJson = Map<String, Value>;
@@ -59,8 +59,8 @@ const MAX_TEXT_LENGTH: usize = 8 * 1024;
 /// The scope that lets a client keep its access while the user is away.
 const OFFLINE: &str = "offline_access";
 
+use SettingInputKind::{Checkbox, Document, Duration, Line, Lines, Number, Select, Urls};
 use SettingTarget::{Field, OtherScopes, Scope};
-use SettingInputKind::{Urls, Document, Line, Lines, Number, Select, Duration, Checkbox};
 
 /// Returns whether a scope has its own checkbox.
 fn has_checkbox(scope: &str, profile: JwtProfile) -> bool {
@@ -125,9 +125,13 @@ impl ClientSetting {
                 let others = scopes(fields).into_iter().filter(|scope| !has_checkbox(scope, profile));
                 others.collect::<Vec<_>>().join("\n")
             }
-            SettingTarget::Grant(grant) => checkbox_value(string_items(fields.get("grant_types")).contains(&grant.name())),
+            SettingTarget::Grant(grant) => {
+                checkbox_value(string_items(fields.get("grant_types")).contains(&grant.name()))
+            }
             Field(name) => match (self.kind, fields.get(name)) {
-                (Duration, Some(value)) => format_duration(value.as_u64().and_then(|it| u32::try_from(it).ok()).unwrap_or_default()),
+                (Duration, Some(value)) => {
+                    format_duration(value.as_u64().and_then(|it| u32::try_from(it).ok()).unwrap_or_default())
+                }
                 (_, Some(Value::String(text))) => text.clone(),
                 (_, Some(Value::Bool(is_set))) => checkbox_value(*is_set),
                 (_, Some(Value::Number(number))) => number.to_string(),
@@ -138,7 +142,13 @@ impl ClientSetting {
     }
 
     /// Writes the submitted value into `to`, the fields to update. Returns `None` if it cannot be parsed.
-    pub(super) fn write(&self, typed: &str, to: &mut ClientJson, current: &ClientJson, profile: JwtProfile) -> Option<()> {
+    pub(super) fn write(
+        &self,
+        typed: &str,
+        to: &mut ClientJson,
+        current: &ClientJson,
+        profile: JwtProfile,
+    ) -> Option<()> {
         let typed = trim(typed);
         let is_set = !typed.is_empty();
         match self.of {

@@ -6,9 +6,9 @@ use woad_identity::consent::can_be_remembered;
 use woad_identity::token::JwtProfile;
 
 use super::claim_scopes::scopes_for_profile;
-use super::setting::SettingTarget::{self, Field, OtherScopes, Scope};
 use super::setting::ClientSetting;
-use super::setting::SettingInputKind::{Urls, Document, Line, Lines, Number, Select, Duration, Checkbox};
+use super::setting::SettingInputKind::{Checkbox, Document, Duration, Line, Lines, Number, Select, Urls};
+use super::setting::SettingTarget::{self, Field, OtherScopes, Scope};
 
 /// A group of settings that share one page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,9 +51,16 @@ impl SettingsSection {
 
     /// Returns the section's primary and collapsed settings. `can_preapprove` is whether the caller may approve a client on
     /// behalf of the organisation.
-    pub(super) fn settings(self, profile: JwtProfile, can_preapprove: bool) -> (Vec<ClientSetting>, Vec<ClientSetting>) {
+    pub(super) fn settings(
+        self,
+        profile: JwtProfile,
+        can_preapprove: bool,
+    ) -> (Vec<ClientSetting>, Vec<ClientSetting>) {
         match self {
-            Self::General => (general_settings().into_iter().chain(claim_settings(profile)).collect(), advanced_settings(can_preapprove)),
+            Self::General => (
+                general_settings().into_iter().chain(claim_settings(profile)).collect(),
+                advanced_settings(can_preapprove),
+            ),
             Self::Access => (access_settings(can_preapprove), Vec::new()),
             Self::Tokens => (token_settings(), Vec::new()),
             Self::Authentication => (authentication_settings(), Vec::new()),
@@ -63,7 +70,7 @@ impl SettingsSection {
 
 macro_rules! settings {
     ($($of:expr, $shape:expr, $label:literal, $hint:literal, $counts:expr;)+) => {
-        vec![$(ClientSetting { of: $of, shape: $shape, label: $label, hint: $hint, counts: $counts }),+]
+        vec![$(ClientSetting { of: $of, kind: $shape, label: $label, hint: $hint, counts: $counts }),+]
     };
 }
 
@@ -87,7 +94,8 @@ fn is_confidential(client: &Client) -> bool {
 /// for consent.
 fn can_be_preapproved(client: &Client) -> bool {
     let is_trusted = |uri: &String| can_be_remembered(client, uri).unwrap_or_default();
-    let would_skip_consent = uses_code_flow(client) && !client.dynamically_registered && client.redirect_uris.iter().any(is_trusted);
+    let would_skip_consent =
+        uses_code_flow(client) && !client.dynamically_registered && client.redirect_uris.iter().any(is_trusted);
     client.approved_for_everybody || would_skip_consent
 }
 

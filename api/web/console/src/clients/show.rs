@@ -14,18 +14,18 @@ use woad_identity::discovery::endpoint_url;
 use woad_identity::saml_idp::METADATA_PATH;
 use woad_identity::user::Users as People;
 use woad_identity::{ClientId, UserId, access};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary::{self, ClientSummary};
 use woad_ui::error::PageError;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
-use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::page;
 use woad_ui::scopes::CustomScopeDescriptions;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::time_format::{self, FormattedTime};
 
 use super::kind::ClientKind;
-use super::{not_found_error, href, path_client_id, format_user_count};
+use super::{format_user_count, href, not_found_error, path_client_id};
 
 #[derive(Template)]
 #[expect(clippy::struct_excessive_bools, reason = "each flag shows or hides a part of the page")]
@@ -98,7 +98,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     Ok(page::render_console(StatusCode::OK, &template.ok_or_else(|| not_found_error(&visitor))?))
 }
 
-fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, id: &ClientId) -> Result<Option<ClientPage>, AbortError> {
+fn build_page(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    id: &ClientId,
+) -> Result<Option<ClientPage>, AbortError> {
     let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
     let reader = visitor.authorize_read(view, Permission::ReadClients)?;
     let Some(client) = reader.client(id)? else { return Ok(None) };
@@ -147,7 +151,12 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, id: &ClientId) ->
     }))
 }
 
-fn describe_client(lang: Lang, scope_descriptions: &CustomScopeDescriptions, visitor: &AuthenticatedRequest, client: &StoredRecord<Clients>) -> Result<ClientSummary, AbortError> {
+fn describe_client(
+    lang: Lang,
+    scope_descriptions: &CustomScopeDescriptions,
+    visitor: &AuthenticatedRequest,
+    client: &StoredRecord<Clients>,
+) -> Result<ClientSummary, AbortError> {
     ClientSummary::new(lang, scope_descriptions, &visitor.page.call.realm.row, client, &client.row.scopes()?)
 }
 
@@ -157,7 +166,8 @@ fn load_owners(
     reader: ReadAccess<'_, View<'_>>,
     client: &StoredRecord<Clients>,
 ) -> Result<Vec<OwnerView>, AbortError> {
-    let can_read_users = access::check_permissions(view, visitor.realm(), &visitor.caller, &[Permission::ReadUsers])? == [true];
+    let can_read_users =
+        access::check_permissions(view, visitor.realm(), &visitor.caller, &[Permission::ReadUsers])? == [true];
     let blocked = reader.blocked_owners(client)?;
     let owner = |id: UserId| Ok(OwnerView::new(id, reader.user(id)?.as_ref(), can_read_users, blocked.contains(&id)));
     reader.owners(&client.key.1)?.into_iter().map(owner).collect()

@@ -4,13 +4,13 @@ use axum::response::Response;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::client;
-use woad_ui::error::PageError;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::menu::MenuSection;
 
-use super::{load_impact, not_found_error, href, path_client_id};
+use super::{href, load_impact, not_found_error, path_client_id};
 
 /// The form field that is present to resume the client and absent to suspend it.
 const ACTIVE: &str = "active";
@@ -39,7 +39,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let outcome = if active {
         FlashMessage::success(lang.with("applications-resumed", "name", name))
     } else {
-        FlashMessage::success(lang.with("applications-suspended-now", "name", name)).with_undo(action_url, &[(ACTIVE, "true")])
+        FlashMessage::success(lang.with("applications-suspended-now", "name", name))
+            .with_undo(action_url, &[(ACTIVE, "true")])
     };
     visitor.redirect_with_outcome(&href(&id, ""), outcome).await
 }

@@ -1,13 +1,15 @@
 use std::time::Duration;
 
 use serde_json::json;
-use woad_identity::client::{AuthMethod, Client, ClientPatch, NewClient, PresentedCredentials, ClientProof, authenticate};
-use woad_identity::role::{self, RoleHolder, Role};
+use woad_identity::client::{
+    AuthMethod, Client, ClientPatch, ClientProof, NewClient, PresentedCredentials, authenticate,
+};
+use woad_identity::role::{self, Role, RoleHolder};
 use woad_identity::{Caller, ClientId};
-use woad_test_realm::{encode_form, markup, client_secret};
+use woad_test_realm::{client_secret, encode_form, markup};
 
 use super::kind::ClientKind;
-use crate::testing::{TestResponse, Browser, MIRA, PageExt, ConsoleFixture, vo};
+use crate::testing::{Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
 
 const SKY: &str = "/applications/sky";
 
@@ -61,8 +63,14 @@ fn default_form_fields(page: &TestResponse) -> Vec<(String, String)> {
 }
 
 /// Submits a page's form unchanged, except for the fields in `changes`.
-pub(super) async fn save(browser: &Browser<'_>, path: &str, page: &TestResponse, changes: &[(&str, &str)]) -> TestResponse {
-    let unchanged = default_form_fields(page).into_iter().filter(|(name, _)| !changes.iter().any(|(known, _)| known == name));
+pub(super) async fn save(
+    browser: &Browser<'_>,
+    path: &str,
+    page: &TestResponse,
+    changes: &[(&str, &str)],
+) -> TestResponse {
+    let unchanged =
+        default_form_fields(page).into_iter().filter(|(name, _)| !changes.iter().any(|(known, _)| known == name));
     let unchanged: Vec<(String, String)> = unchanged.collect();
     let unchanged = unchanged.iter().map(|(name, value)| (name.as_str(), value.as_str()));
     let all: Vec<(&str, &str)> = unchanged.chain(changes.iter().copied()).collect();
@@ -107,7 +115,8 @@ async fn client_is_created_from_five_fields() {
     assert_eq!(row.redirect_uris, ["https://sky.example/callback"]);
     assert_eq!(row.scope, "openid profile email offline_access");
     assert_eq!(row.contacts, ["ada@example.org"]);
-    let presented = PresentedCredentials { client_id: &id, proof: ClientProof::Secret(secret, AuthMethod::ClientSecretBasic) };
+    let presented =
+        PresentedCredentials { client_id: &id, proof: ClientProof::Secret(secret, AuthMethod::ClientSecretBasic) };
     assert!(fixture.memory.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().is_ok());
     assert!(created.contains_text("https://iam.example.org/.well-known/openid-configuration"));
 
@@ -136,7 +145,9 @@ async fn invalid_value_is_reported_at_its_field_and_preserved() {
 async fn saving_form_preserves_concurrent_changes() {
     let fixture = ConsoleFixture::new();
     create_client(&fixture, "sky", json!({}));
-    fixture.run_operation(|tx| role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(MIRA), None, &Caller::system()));
+    fixture.run_operation(|tx| {
+        role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(MIRA), None, &Caller::system())
+    });
     let (ada, mira, path) = (fixture.browser("ada"), fixture.browser("mira"), format!("{SKY}/change"));
     let (hers, theirs) = (ada.get(&path).await, mira.get(&path).await);
     assert_eq!(save(&ada, &path, &hers, &[("client_name", "Sky atlas")]).await.status, 303);
@@ -176,7 +187,9 @@ async fn form_is_restored_after_session_expires() {
     assert_eq!(fixture.read_as_system(|reader| reader.clients(None, 9)).len(), 1);
 
     // Another user who signs in with that browser does not see what she typed.
-    fixture.run_operation(|tx| role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(MIRA), None, &Caller::system()));
+    fixture.run_operation(|tx| {
+        role::grant(tx, &vo(), Role::Administrator, RoleHolder::User(MIRA), None, &Caller::system())
+    });
     let other = fixture.browser("mira").submit_form_to("/applications/new", &ended, "/applications/new", &[]).await;
     assert_eq!(other.status, 200);
     assert!(!other.text.contains("Sky viewer") && !other.text.contains("sky.example"));
@@ -213,7 +226,11 @@ async fn a_new_secret_replaces_the_old_one_once() {
     let new = shown(&new).unwrap();
     let proves = |secret: &str| {
         let proof = ClientProof::Secret(secret, AuthMethod::ClientSecretBasic);
-        fixture.memory.with_view(|view| authenticate(view, &vo(), &PresentedCredentials { client_id: "sky", proof })).unwrap().is_ok()
+        fixture
+            .memory
+            .with_view(|view| authenticate(view, &vo(), &PresentedCredentials { client_id: "sky", proof }))
+            .unwrap()
+            .is_ok()
     };
     assert_eq!((proves(&new), proves(client_secret("sky").reveal())), (true, false));
     let twice = ada.submit_form_to(SKY, &prompt, &at, &[]).await;

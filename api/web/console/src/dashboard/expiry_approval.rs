@@ -7,19 +7,19 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::TxDecision;
-use woad_enrolment::lifecycle::{self, ExpiryListEntry, ExemptError};
+use woad_enrolment::lifecycle::{self, ExemptError, ExpiryListEntry};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Permission;
 use woad_identity::expiry::{ExpiryCause, ExpiryStage, LifecycleSubject};
 use woad_identity::{ClientId, UserId, realm};
-use woad_ui::error::PageError;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 
 use crate::clients;
 
@@ -68,7 +68,11 @@ impl PendingExpiryRow {
         let name = if entry.name.is_empty() { entry.subject.to_string() } else { entry.name.clone() };
         Self {
             href,
-            what: lang.text(if entry.stage == ExpiryStage::PendingRemoval { "overview-removed" } else { "overview-suspended" }),
+            what: lang.text(if entry.stage == ExpiryStage::PendingRemoval {
+                "overview-removed"
+            } else {
+                "overview-suspended"
+            }),
             why: lang.text(if entry.cause == ExpiryCause::Unused { "overview-unused" } else { "overview-ended" }),
             keep: (value, lang.with("overview-keep", "name", name.as_str())),
             name,
@@ -146,16 +150,26 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if !visitor.has_confirmed(&fingerprint(&all)) {
         return render(&visitor, &all, true).await;
     }
-    let expiries: Vec<(LifecycleSubject, ExpiryStage)> = all.into_iter().map(|entry| (entry.subject, entry.stage)).collect();
+    let expiries: Vec<(LifecycleSubject, ExpiryStage)> =
+        all.into_iter().map(|entry| (entry.subject, entry.stage)).collect();
     let mut approved = 0;
     for batch in expiries.chunks(BATCH_SIZE) {
         approved += visitor.transact(|tx| lifecycle::approve(tx, visitor.realm(), batch, &visitor.caller)).await?;
     }
-    visitor.redirect_with_outcome("/overview", FlashMessage::success(visitor.lang().with("overview-agreed", "count", approved))).await
+    visitor
+        .redirect_with_outcome(
+            "/overview",
+            FlashMessage::success(visitor.lang().with("overview-agreed", "count", approved)),
+        )
+        .await
 }
 
 /// Exempts an account or a client from the pending expiry.
-async fn exempt(visitor: &AuthenticatedRequest, all: &[ExpiryListEntry], subject: &LifecycleSubject) -> Result<Response, PageError> {
+async fn exempt(
+    visitor: &AuthenticatedRequest,
+    all: &[ExpiryListEntry],
+    subject: &LifecycleSubject,
+) -> Result<Response, PageError> {
     let result = visitor.transact(|tx| match realm::get(tx, visitor.realm())? {
         Some(realm) => lifecycle::exempt(tx, &realm, subject, &visitor.caller),
         None => Ok(TxDecision::NoWrite(Err(ExemptError::ClientNotFound))),

@@ -3,8 +3,8 @@
 use fluent_bundle::FluentArgs;
 use woad_http::{ClusterHealthSummary, Services};
 use woad_identity::realm::Realm;
-use woad_ui::time_format;
 use woad_ui::i18n::Lang;
+use woad_ui::time_format;
 
 /// Returns a summary such as "All three nodes are up. The last backup is 40 minutes old."
 pub(super) fn summarise(lang: Lang, realm: &Realm, services: &Services, now: u64) -> Option<String> {
@@ -15,7 +15,9 @@ pub(super) fn summarise(lang: Lang, realm: &Realm, services: &Services, now: u64
     args.set("answering", answering);
     let nodes = lang.format(if answering == nodes { "overview-nodes" } else { "overview-nodes-some" }, &args);
     let backup = match saved_ms {
-        Some(at) => lang.with("overview-backup", "span", time_format::format_duration(lang, now.saturating_sub(at) / 1000)),
+        Some(at) => {
+            lang.with("overview-backup", "span", time_format::format_duration(lang, now.saturating_sub(at) / 1000))
+        }
         None => lang.text("overview-no-backup"),
     };
     Some(format!("{nodes} {backup}"))

@@ -1,10 +1,10 @@
 //! `/overview`: the admin dashboard, with pending tasks, usage statistics and recent changes.
 
-mod stats;
-mod health;
-mod tasks;
 mod expiry_approval;
+mod health;
 mod show;
+mod stats;
+mod tasks;
 
 #[cfg(test)]
 mod tests;

@@ -9,16 +9,16 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::{self, Permission};
 use woad_identity::stats::{UsageStats, load_usage};
-use woad_ui::error::PageError;
-use woad_ui::menu::MenuSection;
-use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
+use woad_ui::time_format::{self, FormattedTime};
 
-use super::stats::{self, StatView};
 use super::health;
+use super::stats::{self, StatView};
 use super::tasks::{self, AdminTask};
 use crate::audit::recent_changes;
 
@@ -60,7 +60,9 @@ struct DashboardData {
 
 fn load_dashboard(view: &View<'_>, visitor: &AuthenticatedRequest) -> Result<DashboardData, AbortError> {
     let (lang, now, realm) = (visitor.lang(), view.now().0, &visitor.page.call.realm);
-    if !access::check_permissions(view, &realm.key, &visitor.caller, MenuSection::Overview.permissions())?.contains(&true) {
+    if !access::check_permissions(view, &realm.key, &visitor.caller, MenuSection::Overview.permissions())?
+        .contains(&true)
+    {
         visitor.authorize_read(view, Permission::ReadRegistrations)?;
     }
     let mut tasks = tasks::pending_decisions(view, visitor)?;
@@ -77,7 +79,10 @@ fn load_dashboard(view: &View<'_>, visitor: &AuthenticatedRequest) -> Result<Das
         usage: load_usage(view, &realm.key, &visitor.caller)?,
         changes: changes.collect(),
         health: health::summarise(lang, &realm.row, &visitor.page.services, now),
-        user_permissions: (visitor.has_permission(view, Permission::ReadUsers)?, visitor.has_permission(view, Permission::Provision)?),
+        user_permissions: (
+            visitor.has_permission(view, Permission::ReadUsers)?,
+            visitor.has_permission(view, Permission::Provision)?,
+        ),
     })
 }
 

@@ -27,7 +27,8 @@ pub(super) struct StatView {
 pub(super) fn build(lang: Lang, usage: &UsageStats, user_count: Option<usize>) -> Vec<StatView> {
     let UsageStats { sign_ins, users: signed_in, tokens } = usage;
     let all = [("overview-sign-ins", sign_ins), ("overview-signed-in", signed_in), ("overview-tokens", tokens)];
-    let known: Vec<(&str, &DailySeries)> = all.into_iter().filter_map(|(key, value)| Some((key, value.as_ref()?))).collect();
+    let known: Vec<(&str, &DailySeries)> =
+        all.into_iter().filter_map(|(key, value)| Some((key, value.as_ref()?))).collect();
     if known.iter().all(|(_, series)| series.total == 0) {
         return Vec::new();
     }

@@ -8,11 +8,11 @@ use woad_identity::last_use::{self, TimestampKey};
 use woad_identity::listing::RealmLists;
 use woad_identity::realm::RegistrationMode;
 use woad_identity::step::OperationError;
-use woad_identity::{UserId, outbox, aup};
-use woad_ui::time_format;
-use woad_ui::support;
-use woad_ui::i18n::Lang;
+use woad_identity::{UserId, aup, outbox};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::i18n::Lang;
+use woad_ui::support;
+use woad_ui::time_format;
 
 use crate::identity_sources;
 use crate::users::filter;
@@ -69,7 +69,10 @@ pub(super) fn pending_decisions(view: &View<'_>, visitor: &AuthenticatedRequest)
 }
 
 /// Lists the tasks that only administrators can resolve.
-pub(super) fn administrator_tasks(view: &View<'_>, visitor: &AuthenticatedRequest) -> Result<Vec<AdminTask>, AbortError> {
+pub(super) fn administrator_tasks(
+    view: &View<'_>,
+    visitor: &AuthenticatedRequest,
+) -> Result<Vec<AdminTask>, AbortError> {
     if !visitor.has_permission(view, Permission::Administer)? {
         return Ok(Vec::new());
     }
@@ -77,7 +80,12 @@ pub(super) fn administrator_tasks(view: &View<'_>, visitor: &AuthenticatedReques
     let mut tasks = Vec::new();
     if last_use::get(view, &realm.key, TimestampKey::ApprovalRequested)?.is_some() {
         let detail = lang.text("overview-ends-detail");
-        tasks.push(AdminTask::new(lang.text("overview-ends"), detail, "/overview/ends", lang.text("overview-look-through")));
+        tasks.push(AdminTask::new(
+            lang.text("overview-ends"),
+            detail,
+            "/overview/ends",
+            lang.text("overview-look-through"),
+        ));
     }
     let reviews = match woad_authorization::review::list(view, &realm.key, &visitor.caller) {
         Ok(reviews) => reviews,
@@ -87,7 +95,12 @@ pub(super) fn administrator_tasks(view: &View<'_>, visitor: &AuthenticatedReques
     for review in reviews.iter().filter(|review| review.held != 0) {
         let message = lang.with("reviews-needs-you", "name", review.name.as_str());
         let detail = lang.format("reviews-held-count", &crate::reports::held_counts(review));
-        tasks.push(AdminTask::new(message, detail, &format!("/reviews?name={}", review.id), lang.text("overview-decide")));
+        tasks.push(AdminTask::new(
+            message,
+            detail,
+            &format!("/reviews?name={}", review.id),
+            lang.text("overview-decide"),
+        ));
     }
     if outbox::is_email_stuck(view)? {
         let button = support::contact_href(&realm.row).map(|href| (href, lang.text("overview-ask")));
@@ -110,7 +123,12 @@ pub(super) fn administrator_tasks(view: &View<'_>, visitor: &AuthenticatedReques
 }
 
 /// Builds the task for accounts that expire soon.
-pub(super) fn expiring_accounts(lang: Lang, now: u64, reader: ReadAccess<'_, View<'_>>, lists: &RealmLists) -> Result<Option<AdminTask>, AbortError> {
+pub(super) fn expiring_accounts(
+    lang: Lang,
+    now: u64,
+    reader: ReadAccess<'_, View<'_>>,
+    lists: &RealmLists,
+) -> Result<Option<AdminTask>, AbortError> {
     let found = filter::expiring_query(now).select_all(&lists.users);
     let count = found.len();
     if count == 0 {
@@ -118,7 +136,9 @@ pub(super) fn expiring_accounts(lang: Lang, now: u64, reader: ReadAccess<'_, Vie
     }
     let mut used = 0;
     // With more accounts, the lookup is not worth the time.
-    for (id, _) in lists.users.rows(Some(&found)).take(if count > MAX_ACTIVITY_LOOKUPS { 0 } else { MAX_ACTIVITY_LOOKUPS }) {
+    for (id, _) in
+        lists.users.rows(Some(&found)).take(if count > MAX_ACTIVITY_LOOKUPS { 0 } else { MAX_ACTIVITY_LOOKUPS })
+    {
         used += usize::from(reader.last_login(UserId(id))?.is_some_and(|last| last.plus_ms(RECENT_LOGIN_MS).0 > now));
     }
     let detail = if used == 0 { String::new() } else { lang.with("overview-accounts-used", "count", used) };

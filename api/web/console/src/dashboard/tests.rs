@@ -5,20 +5,20 @@ use prometheus::Registry;
 use raft_store_core::{Read as _, Timestamp};
 use woad_enrolment::{group_request, lifecycle};
 use woad_http::{ClusterHealthProvider, ClusterHealthSummary, Metrics, Services};
-use woad_identity::stats::{self, UsageCounts, WINDOW_DAYS, UsageCounter};
 use woad_identity::group::{self, NewGroup};
 use woad_identity::last_use::{self, TimestampKey};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::realm::{Realm, RealmPatch, SettingsPatch};
 use woad_identity::role::{self, Role};
 use woad_identity::session::{self, Amr, SessionParams};
-use woad_identity::signin::{self, NewSession, SignInProgress, PasswordProof};
+use woad_identity::signin::{self, NewSession, PasswordProof, SignInProgress};
+use woad_identity::stats::{self, UsageCounter, UsageCounts, WINDOW_DAYS};
 use woad_identity::{Caller, GroupId, RequestId, UserId, realm, user};
 use woad_test_realm::NOW_MS;
 use woad_ui::i18n::Lang;
 
 use super::health;
-use crate::testing::{BEN, MIRA, PageExt, ConsoleFixture, vo};
+use crate::testing::{BEN, ConsoleFixture, MIRA, PageExt, vo};
 
 const DAY_MS: u64 = 86_400_000;
 const CLEO: UserId = UserId([0xc1; 16]);
@@ -28,7 +28,11 @@ async fn dashboard_without_tasks_has_no_list() {
     let fixture = ConsoleFixture::new();
     let page = fixture.browser("ada").get("/overview").await;
     assert!(page.contains_text("<h1>Nothing needs you today</h1>"), "{}", page.text);
-    assert!(!page.contains_text("class=\"needs\"") && !page.contains_text("class=\"figures\""), "no zeros: {}", page.text);
+    assert!(
+        !page.contains_text("class=\"needs\"") && !page.contains_text("class=\"figures\""),
+        "no zeros: {}",
+        page.text
+    );
     assert!(page.contains_text("What changed"));
 }
 
@@ -71,7 +75,10 @@ async fn each_role_sees_what_it_can_act_on() {
         }
     }
     assert!(fixture.browser("ada").get("/overview").await.contains_text("Waiting for 3 days."));
-    assert!(fixture.browser("ada").get("/people?only=ending").await.contains_text("1 person"), "the list to which it leads");
+    assert!(
+        fixture.browser("ada").get("/people?only=ending").await.contains_text("1 person"),
+        "the list to which it leads"
+    );
     assert_eq!(fixture.browser("ben").get("/overview").await.status, 403, "who looks after nothing");
 }
 
@@ -93,10 +100,18 @@ async fn stats_of_two_nodes_are_summed_and_compared_with_previous_period() {
     let ada = fixture.browser("ada");
     let page = ada.get("/overview").await;
     assert!(page.contains_text("<strong>9</strong> <span class=\"quiet small\">sign-ins</span>"), "{}", page.text);
-    assert!(page.contains_text("of 3 people signed in") && page.contains_text("<strong>1,234</strong>"), "{}", page.text);
+    assert!(
+        page.contains_text("of 3 people signed in") && page.contains_text("<strong>1,234</strong>"),
+        "{}",
+        page.text
+    );
     record_usage(&fixture, 1, 28, 18, 1_234);
     let page = ada.get("/overview").await;
-    assert!(page.contains_text("sign-ins, 50% fewer than before") && page.contains_text("about as many as before"), "{}", page.text);
+    assert!(
+        page.contains_text("sign-ins, 50% fewer than before") && page.contains_text("about as many as before"),
+        "{}",
+        page.text
+    );
 }
 
 #[tokio::test]
@@ -184,7 +199,11 @@ async fn approval_covers_only_the_expiries_shown() {
     assert!(first.contains_text("2 accounts and applications are about to end"), "{}", first.text);
     let kept = ada.submit_form("/overview/ends", &first, &[("keep", &format!("account/{MIRA}"))]).await;
     let kept = ada.get(kept.headers["location"].to_str().unwrap()).await;
-    assert!(kept.contains_text("mira stays.") && !kept.contains_text("Keep mira") && kept.contains_text("Keep ben"), "{}", kept.text);
+    assert!(
+        kept.contains_text("mira stays.") && !kept.contains_text("Keep mira") && kept.contains_text("Keep ben"),
+        "{}",
+        kept.text
+    );
     let again = ada.submit_form("/overview/ends", &first, &[]).await;
     assert!(again.contains_text("The list has changed meanwhile."), "{}", again.text);
     let approved = ada.submit_form("/overview/ends", &again, &[]).await;

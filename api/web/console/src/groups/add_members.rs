@@ -8,16 +8,16 @@ use woad_http::page::PageCall;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
 use woad_identity::text::{to_single_line, trim};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
 use woad_ui::input::{FormInput, InputKind};
-use woad_ui::expiry_date::parse_end_of_day;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::GroupContext;
-use super::member_actions::{MemberAction, ENDS, apply_to_all};
+use super::member_actions::{ENDS, MemberAction, apply_to_all};
 use super::user_lookup::{self, UserMatch};
 
 /// The form field with names and email addresses, one per line.
@@ -64,7 +64,12 @@ async fn resolve_users(visitor: &AuthenticatedRequest, names: &[&str]) -> Result
                         resolved.users.insert(user);
                     } else if resolved.questions.len() < MAX_PROMPTS {
                         let id = format!("{CHOICE_PREFIX}{}", resolved.questions.len() + 1);
-                        resolved.questions.push(user_lookup::candidate_input(lang, &id, &to_single_line(name, MAX_ECHO_CHARS), &users));
+                        resolved.questions.push(user_lookup::candidate_input(
+                            lang,
+                            &id,
+                            &to_single_line(name, MAX_ECHO_CHARS),
+                            &users,
+                        ));
                     }
                 }
                 UserMatch::NotFound => resolved.unknown.push(to_single_line(name, MAX_ECHO_CHARS)),
@@ -75,7 +80,12 @@ async fn resolve_users(visitor: &AuthenticatedRequest, names: &[&str]) -> Result
     resolved.await
 }
 
-async fn render(visitor: &AuthenticatedRequest, context: &GroupContext, prompts: Vec<FormInput>, errors: FormErrors) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+    prompts: Vec<FormInput>,
+    errors: FormErrors,
+) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let users = FormInput {
         typed: InputKind::TextArea,
@@ -89,7 +99,10 @@ async fn render(visitor: &AuthenticatedRequest, context: &GroupContext, prompts:
         max: 20,
         ..FormInput::single_line(ENDS, lang.text("group-requests-ends"), "off")
     };
-    let parent_note = context.full_name.rsplit_once('/').map(|(parent_note, _)| lang.with("group-page-add-above", "group", parent_note));
+    let parent_note = context
+        .full_name
+        .rsplit_once('/')
+        .map(|(parent_note, _)| lang.with("group-page-add-above", "group", parent_note));
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-add-title", "group", context.row.name.as_str()),
         words: parent_note.iter().map(|message| plain(message)).collect(),

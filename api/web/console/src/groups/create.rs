@@ -7,16 +7,16 @@ use woad_identity::GroupId;
 use woad_identity::access::Permission;
 use woad_identity::group::{CreateGroupError, NewGroup, UpdateGroupError, create};
 use woad_identity::text::trim;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::input::FormInput;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::edit::{DESCRIPTION, NAME, description_input, join_lines, name_input};
-use super::picker::{self, GroupSelection, GroupScope};
-use super::{edit, nav_entry, href};
+use super::picker::{self, GroupScope, GroupSelection};
+use super::{edit, href, nav_entry};
 use crate::referrers::name_error_key;
 
 /// The form field for the parent group.
@@ -107,7 +107,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let result = create(tx, visitor.realm(), &new, &visitor.caller)?;
         let existing = visitor.authorize_read(tx, Permission::ReadGroups)?.group(new.id)?;
         // The form was submitted twice.
-        let is_same = existing.is_some_and(|existing| existing.row.name == new.name && existing.row.parent() == new.parent);
+        let is_same =
+            existing.is_some_and(|existing| existing.row.name == new.name && existing.row.parent() == new.parent);
         Ok(result.map(|result| match result {
             Err(CreateGroupError::IdInUse) if is_same => Ok(()),
             result => result.map(drop),

@@ -12,13 +12,13 @@ use woad_identity::access::Permission;
 use woad_identity::group::delete_with_members;
 use woad_identity::policy::UserSelector;
 use woad_identity::references::ReferenceTarget;
-use woad_ui::error::PageError;
-use woad_ui::html::plain;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::html::plain;
+use woad_ui::i18n::Lang;
+use woad_ui::menu::MenuSection;
 
 use super::members::MAX_SMALL_GROUP;
 use super::{GroupContext, href};
@@ -47,13 +47,19 @@ impl DeletionImpact {
             let all: BTreeSet<GroupId> = subgroups.iter().copied().chain([context.id]).collect();
             let (mut policies, mut roles) = (0, 0);
             for policy in reader.policies()? {
-                let applies = matches!(policy.row.to_fields()?.selector, UserSelector::Group(group) if all.contains(&group));
+                let applies =
+                    matches!(policy.row.to_fields()?.selector, UserSelector::Group(group) if all.contains(&group));
                 policies += usize::from(applies);
             }
             for group in &all {
                 roles += reader.group_roles(*group)?.len();
             }
-            Ok(Self { members: reader.members(context.id, None, MAX_SMALL_GROUP + 1)?.len(), below: subgroups, policies, roles })
+            Ok(Self {
+                members: reader.members(context.id, None, MAX_SMALL_GROUP + 1)?.len(),
+                below: subgroups,
+                policies,
+                roles,
+            })
         });
         impact.await
     }
@@ -86,9 +92,15 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let context = GroupContext::load(&visitor, Permission::ManageGroup).await?;
     let (lang, impact) = (visitor.lang(), DeletionImpact::load(&visitor, &context).await?);
     if impact.below.len() > MAX_SUBGROUPS {
-        return visitor.redirect_with_outcome(&context.href(), FlashMessage::failure(lang.format_count("group-page-delete-first", MAX_SUBGROUPS))).await;
+        return visitor
+            .redirect_with_outcome(
+                &context.href(),
+                FlashMessage::failure(lang.format_count("group-page-delete-first", MAX_SUBGROUPS)),
+            )
+            .await;
     }
-    let targets: Vec<ReferenceTarget> = impact.below.iter().copied().chain([context.id]).map(ReferenceTarget::Group).collect();
+    let targets: Vec<ReferenceTarget> =
+        impact.below.iter().copied().chain([context.id]).map(ReferenceTarget::Group).collect();
     let notice = DeletionNotice::read(&visitor, Permission::ManageGroup(context.id), &targets).await?;
     if let Some(error) = notice.refusal {
         return visitor.redirect_with_outcome(&context.href(), FlashMessage::failure(error)).await;
@@ -113,13 +125,16 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             decided => Ok(decided?.map(|result| result.is_ok())),
         });
         if !deleted.await? {
-            return visitor.redirect_with_outcome(&context.href(), FlashMessage::failure(lang.text("group-page-not-deleted"))).await;
+            return visitor
+                .redirect_with_outcome(&context.href(), FlashMessage::failure(lang.text("group-page-not-deleted")))
+                .await;
         }
     }
     let outcome = FlashMessage::success(lang.with("group-page-deleted", "group", context.full_name.as_str()));
     let parent = context.row.parent();
     let parent = visitor.read(|view| {
-        let can_read = parent.map_or(Ok(false), |parent| visitor.has_permission(view, Permission::ReadGroup(parent)))?;
+        let can_read =
+            parent.map_or(Ok(false), |parent| visitor.has_permission(view, Permission::ReadGroup(parent)))?;
         Ok(parent.filter(|_| can_read))
     });
     let next = match parent.await? {

@@ -10,22 +10,22 @@ use woad_http::page::PageCall;
 use woad_identity::GroupId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::group::Memberships;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
-use woad_ui::input::FormInput;
-use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::pagination::Pagination;
-use woad_ui::layout::PageLayout;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, page};
+use woad_ui::input::FormInput;
+use woad_ui::layout::PageLayout;
+use woad_ui::pagination::Pagination;
+use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::{page, urls};
 
-use super::member_actions::{ENDS, USER_PREFIX, return_url};
 use super::labels::format_label;
 use super::managers::{GroupManagerView, list_managers};
-use super::members::{self, MemberBatch, MAX_SMALL_GROUP, MemberQuery};
+use super::member_actions::{ENDS, USER_PREFIX, return_url};
+use super::members::{self, MAX_SMALL_GROUP, MemberBatch, MemberQuery};
 use super::tree::level_href;
-use super::{GroupContext, AncestorLink, load_ancestors, href};
+use super::{AncestorLink, GroupContext, href, load_ancestors};
 
 /// The maximum number of subgroups listed on the page.
 const MAX_LISTED_SUBGROUPS: usize = 20;
@@ -145,7 +145,11 @@ fn member_row(
     }))
 }
 
-async fn load_listing(visitor: &AuthenticatedRequest, context: &GroupContext, query: MemberQuery<'_>) -> Result<GroupListing, PageError> {
+async fn load_listing(
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+    query: MemberQuery<'_>,
+) -> Result<GroupListing, PageError> {
     let listing = visitor.read_listings(Permission::ReadGroup(context.id), |reader, lists| {
         let found = query.find(reader, lists, context.id)?;
         let mut members = Vec::with_capacity(found.rows.len());
@@ -174,7 +178,11 @@ fn format_count(lang: Lang, found: &MemberBatch, is_filtered: bool) -> String {
 }
 
 /// Returns the URL and count of the group's pending membership requests that the caller can decide on.
-fn pending_requests_link(visitor: &AuthenticatedRequest, view: &View<'_>, context: &GroupContext) -> Result<Option<(String, String)>, AbortError> {
+fn pending_requests_link(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    context: &GroupContext,
+) -> Result<Option<(String, String)>, AbortError> {
     let mut count = 0;
     for request in list_pending(view, &visitor.page.call.realm, &visitor.caller)? {
         count += usize::from(request.row.group()? == context.id);
@@ -184,7 +192,11 @@ fn pending_requests_link(visitor: &AuthenticatedRequest, view: &View<'_>, contex
 }
 
 /// Renders a group's page.
-pub(super) async fn render(visitor: &AuthenticatedRequest, context: &GroupContext, form_errors: GroupFormErrors) -> Result<Response, PageError> {
+pub(super) async fn render(
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+    form_errors: GroupFormErrors,
+) -> Result<Response, PageError> {
     let (lang, call) = (visitor.lang(), &visitor.page.call);
     let (text, soon) = (visitor.query_param("search"), visitor.query_param("only") == "soon");
     let now = visitor.read(|view| Ok(view.now().0)).await?;
@@ -199,12 +211,19 @@ pub(super) async fn render(visitor: &AuthenticatedRequest, context: &GroupContex
         };
         let waiting = if permissions.manage { pending_requests_link(visitor, view, context)? } else { None };
         let managers = list_managers(visitor, view, context.id)?;
-        Ok((visitor.shell(view, context.here)?, load_ancestors(visitor, view, context.row.parent())?, permissions, waiting, managers))
+        Ok((
+            visitor.shell(view, context.here)?,
+            load_ancestors(visitor, view, context.row.parent())?,
+            permissions,
+            waiting,
+            managers,
+        ))
     });
     let (shell, ancestors, permissions, waiting, managers) = frame.await?;
     let failed = form_errors.refusal.is_some() || !form_errors.faults.is_empty();
-    let filter =
-        |only: &str, key: &str| (urls::with_parameters(call, &[("only", only)]), lang.text(key), soon != only.is_empty());
+    let filter = |only: &str, key: &str| {
+        (urls::with_parameters(call, &[("only", only)]), lang.text(key), soon != only.is_empty())
+    };
     let paging = Pagination::from_cursor(call, found.next.as_deref());
     let template = GroupPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
@@ -218,7 +237,8 @@ pub(super) async fn render(visitor: &AuthenticatedRequest, context: &GroupContex
         may: permissions,
         waiting,
         count: format_count(lang, &found, is_filtered),
-        search: (!text.is_empty() || found.group_size.is_none_or(|all| all >= SEARCH_THRESHOLD)).then(|| text.to_owned()),
+        search: (!text.is_empty() || found.group_size.is_none_or(|all| all >= SEARCH_THRESHOLD))
+            .then(|| text.to_owned()),
         soon,
         filter: if soon || found.some_end {
             vec![filter("", "group-page-all"), filter("soon", "group-page-soon")]

@@ -6,14 +6,14 @@ use woad_http::page::PageCall;
 use woad_http::{Form, Services};
 use woad_identity::access::Permission;
 use woad_identity::group::{Group, GroupPatch, UpdateGroupError, update};
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::input::{FormInput, InputKind};
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputKind};
 
 use super::{GroupContext, with_undo_fields};
 use crate::referrers::name_error_key;
@@ -33,7 +33,11 @@ pub(super) fn name_input(lang: Lang, value: &str) -> FormInput {
 
 /// Builds the input for a group's description.
 pub(super) fn description_input(lang: Lang, value: &str) -> FormInput {
-    FormInput { typed: InputKind::TextArea, max: 1_024, ..FormInput::from_stored(DESCRIPTION, lang.text("group-page-description"), value) }
+    FormInput {
+        typed: InputKind::TextArea,
+        max: 1_024,
+        ..FormInput::from_stored(DESCRIPTION, lang.text("group-page-description"), value)
+    }
 }
 
 /// Joins multi-line input into one line.
@@ -80,7 +84,11 @@ pub(super) fn field_error(error: UpdateGroupError) -> (&'static str, &'static st
     }
 }
 
-async fn render(visitor: &AuthenticatedRequest, context: &GroupContext, failure: Option<EditGroupError>) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+    failure: Option<EditGroupError>,
+) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let can_rename = visitor.read(|view| visitor.has_permission(view, Permission::Provision)).await?;
     let name = can_rename.then(|| name_input(lang, &context.row.name));

@@ -9,14 +9,14 @@ use woad_identity::access::Permission;
 use woad_identity::group::{GroupPatch, update};
 use woad_identity::text::trim;
 use woad_identity::user::Label;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::field_change::FieldChange;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
 use woad_ui::input::{FormInput, InputKind};
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::field_change::FieldChange;
 
 use super::{GroupContext, with_undo_fields};
 
@@ -51,7 +51,11 @@ enum EditLabelsError {
     Invalid,
 }
 
-async fn render(visitor: &AuthenticatedRequest, context: &GroupContext, failure: Option<EditLabelsError>) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+    failure: Option<EditLabelsError>,
+) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let mut labels = FormInput {
         typed: InputKind::TextArea,
@@ -118,7 +122,12 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(None) => visitor.redirect_with_outcome(&context.href(), outcome).await,
         Ok(Some((old, new))) => {
             let action = format!("{}/labels", context.href());
-            visitor.redirect_with_outcome(&context.href(), with_undo_fields(outcome, &action, &[(LABELS, &old), (PREVIOUS_LABELS, &new)])).await
+            visitor
+                .redirect_with_outcome(
+                    &context.href(),
+                    with_undo_fields(outcome, &action, &[(LABELS, &old), (PREVIOUS_LABELS, &new)]),
+                )
+                .await
         }
         Err(failure) => render(&visitor, &context, Some(failure)).await,
     }

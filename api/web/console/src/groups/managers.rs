@@ -6,18 +6,18 @@ use woad_enrolment::group_request::display_name;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::access::Permission;
-use woad_identity::role::{self, RoleHolder, Role, RoleError};
+use woad_identity::role::{self, Role, RoleError, RoleHolder};
 use woad_identity::text::trim;
 use woad_identity::{GroupId, UserId};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
+use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::user_lookup::{self, UserMatch};
 use super::{GroupContext, with_undo_fields};
@@ -58,7 +58,11 @@ fn parse_holder(text: &str) -> Option<RoleHolder> {
 
 /// Returns a holder's display name; for a group, a phrase for all of its members. Returns `None` if the holder was
 /// deleted.
-fn holder_name(visitor: &AuthenticatedRequest, view: &impl Read, holder: RoleHolder) -> Result<Option<String>, AbortError> {
+fn holder_name(
+    visitor: &AuthenticatedRequest,
+    view: &impl Read,
+    holder: RoleHolder,
+) -> Result<Option<String>, AbortError> {
     let reader = visitor.authorize_read(view, Permission::ReadGroups)?;
     Ok(match holder {
         RoleHolder::User(id) => reader.user(id)?.map(|user| display_name(&user.row)),
@@ -69,7 +73,11 @@ fn holder_name(visitor: &AuthenticatedRequest, view: &impl Read, holder: RoleHol
 }
 
 /// Lists a group's managers, sorted by name.
-pub(super) fn list_managers(visitor: &AuthenticatedRequest, view: &impl Read, group: GroupId) -> Result<Vec<GroupManagerView>, AbortError> {
+pub(super) fn list_managers(
+    visitor: &AuthenticatedRequest,
+    view: &impl Read,
+    group: GroupId,
+) -> Result<Vec<GroupManagerView>, AbortError> {
     let reader = visitor.authorize_read(view, Permission::ReadGroup(group))?;
     let mut all: Vec<(RoleHolder, u64)> =
         reader.managers(group)?.into_iter().map(|entry| (RoleHolder::User(entry.key.2), 0)).collect();
@@ -77,13 +85,22 @@ pub(super) fn list_managers(visitor: &AuthenticatedRequest, view: &impl Read, gr
     let mut managers = Vec::with_capacity(all.len());
     for (holder, ends_ms) in all {
         let until = (ends_ms != 0).then(|| time_format::format_date(visitor.lang(), ends_ms - 1));
-        managers.extend(holder_name(visitor, view, holder)?.map(|name| GroupManagerView { name, until, holder: format_holder(holder) }));
+        managers.extend(holder_name(visitor, view, holder)?.map(|name| GroupManagerView {
+            name,
+            until,
+            holder: format_holder(holder),
+        }));
     }
     managers.sort_by(|entry, other| entry.name.cmp(&other.name));
     Ok(managers)
 }
 
-async fn render(visitor: &AuthenticatedRequest, context: &GroupContext, choice: Option<FormInput>, errors: FormErrors) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+    choice: Option<FormInput>,
+    errors: FormErrors,
+) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let user_input = FormInput {
         hint: lang.text("group-page-manager-hint"),
@@ -110,7 +127,10 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 }
 
 /// Resolves the submitted manager. The inner `Err` is the form page, shown again if the name is unknown or ambiguous.
-async fn resolve_holder(visitor: &AuthenticatedRequest, context: &GroupContext) -> Result<Result<RoleHolder, Response>, PageError> {
+async fn resolve_holder(
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+) -> Result<Result<RoleHolder, Response>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     if let Some(holder) = form.get(HOLDER).and_then(parse_holder) {
         return Ok(Ok(holder));
@@ -119,7 +139,9 @@ async fn resolve_holder(visitor: &AuthenticatedRequest, context: &GroupContext) 
         return Ok(Ok(RoleHolder::User(user)));
     }
     let text = trim(form.get(USER_QUERY).unwrap_or_default());
-    let user_match = visitor.read_listings(Permission::SearchUsers, |reader, lists| user_lookup::resolve(reader, lists, text)).await?;
+    let user_match = visitor
+        .read_listings(Permission::SearchUsers, |reader, lists| user_lookup::resolve(reader, lists, text))
+        .await?;
     let (choice, errors) = match user_match {
         UserMatch::Unique(user) => return Ok(Ok(RoleHolder::User(user))),
         UserMatch::Candidates(users) => {
@@ -127,7 +149,9 @@ async fn resolve_holder(visitor: &AuthenticatedRequest, context: &GroupContext) 
             let errors = FormErrors::single(USER_ID, prompt.label.clone());
             (Some(prompt), errors)
         }
-        UserMatch::NotFound => (None, FormErrors::single(USER_QUERY, lang.with("group-page-add-unknown", "names", text))),
+        UserMatch::NotFound => {
+            (None, FormErrors::single(USER_QUERY, lang.with("group-page-add-unknown", "names", text)))
+        }
     };
     render(visitor, context, choice, errors).await.map(Err)
 }
@@ -179,7 +203,11 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     });
     let (ended_ms, is_new) = match result.await? {
         Ok(result) => result,
-        Err(error) => return visitor.redirect_with_outcome(&context.href(), FlashMessage::failure(error_message(lang, error, &name))).await,
+        Err(error) => {
+            return visitor
+                .redirect_with_outcome(&context.href(), FlashMessage::failure(error_message(lang, error, &name)))
+                .await;
+        }
     };
     let (holder, ended) = (format_holder(holder), if ended_ms == 0 { String::new() } else { ended_ms.to_string() });
     let action = format!("{}/managers", context.href());

@@ -3,8 +3,8 @@
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
 use raft_store_core::{PermissionDenial, Read as _, Tx, TxDecision};
-use woad_enrolment::membership_expiry::{ExtendMembershipError, extend};
 use woad_enrolment::group_request::display_name;
+use woad_enrolment::membership_expiry::{ExtendMembershipError, extend};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::access::Permission;
@@ -12,18 +12,18 @@ use woad_identity::group::{MembershipError, MembershipPeriod, add_member, remove
 use woad_identity::text::{to_single_line, trim};
 use woad_identity::user::Provenance;
 use woad_identity::{TxResult, UserId};
-use woad_ui::urls;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
-use woad_ui::html::plain;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::urls;
 
-use super::undo::{MembershipUndo, MembershipPeriods, restore_memberships, load_memberships};
-use super::members::PAGE_SIZE;
 use super::detail::{self, GroupFormErrors};
+use super::members::PAGE_SIZE;
+use super::undo::{MembershipPeriods, MembershipUndo, load_memberships, restore_memberships};
 use super::{GroupContext, multiline_outcome};
 
 /// The prefix of the checkbox names, which is followed by the user ID.
@@ -119,7 +119,13 @@ pub(super) struct MemberActionSummary {
 
 impl MemberActionSummary {
     /// Builds the outcome, with a line per user. `changed` and `unchanged` are keys of messages that take `$name`.
-    pub(super) fn into_outcome(self, lang: Lang, context: &GroupContext, changed: &str, unchanged: &str) -> FlashMessage {
+    pub(super) fn into_outcome(
+        self,
+        lang: Lang,
+        context: &GroupContext,
+        changed: &str,
+        unchanged: &str,
+    ) -> FlashMessage {
         let good = self.refused.is_empty();
         let format_line = |key: &str, name: String| {
             let mut args = FluentArgs::new();
@@ -138,7 +144,13 @@ impl MemberActionSummary {
     }
 }
 
-fn apply(tx: &mut Tx<'_>, visitor: &AuthenticatedRequest, context: &GroupContext, user: UserId, action: MemberAction) -> TxResult<(), SkipReason> {
+fn apply(
+    tx: &mut Tx<'_>,
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+    user: UserId,
+    action: MemberAction,
+) -> TxResult<(), SkipReason> {
     let (realm, group, caller) = (visitor.realm(), context.id, &visitor.caller);
     let add = |tx: &mut Tx<'_>, span| -> TxResult<(), SkipReason> {
         let result = add_member(tx, realm, user, group, span, Provenance::Administrator, caller)?;
@@ -148,11 +160,15 @@ fn apply(tx: &mut Tx<'_>, visitor: &AuthenticatedRequest, context: &GroupContext
         MemberAction::Remove => {
             return Ok(remove_member(tx, realm, user, group, caller)?.map(|result| result.map_err(SkipReason::from)));
         }
-        MemberAction::Add(ends_ms) => return add(tx, ends_ms.map(|ends_ms| MembershipPeriod { starts_ms: 0, ends_ms })),
+        MemberAction::Add(ends_ms) => {
+            return add(tx, ends_ms.map(|ends_ms| MembershipPeriod { starts_ms: 0, ends_ms }));
+        }
         MemberAction::SetExpiry(ends_ms) => ends_ms,
     };
     let membership = visitor.authorize_read(tx, Permission::ManageGroup(group))?.membership(user, group)?;
-    let Some(membership) = membership.map(|membership| membership.row) else { return Ok(TxDecision::NoWrite(Err(SkipReason::MemberNotFound))) };
+    let Some(membership) = membership.map(|membership| membership.row) else {
+        return Ok(TxDecision::NoWrite(Err(SkipReason::MemberNotFound)));
+    };
     if ends_ms != 0 && ends_ms <= tx.now().0 {
         return Ok(TxDecision::NoWrite(Err(SkipReason::AlreadyExpired)));
     }
@@ -196,10 +212,20 @@ async fn apply_to_user(
 }
 
 /// Applies an action to several users independently, so that a failure for one does not block the others.
-pub(super) async fn apply_to_all(visitor: &AuthenticatedRequest, context: &GroupContext, users: &[UserId], action: MemberAction) -> Result<MemberActionSummary, PageError> {
+pub(super) async fn apply_to_all(
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+    users: &[UserId],
+    action: MemberAction,
+) -> Result<MemberActionSummary, PageError> {
     let names = visitor.read(|view| {
         let reader = visitor.authorize_read(view, Permission::ManageGroup(context.id))?;
-        users.iter().map(|person| Ok(reader.user(*person)?.map(|user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS)))).collect()
+        users
+            .iter()
+            .map(|person| {
+                Ok(reader.user(*person)?.map(|user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS)))
+            })
+            .collect()
     });
     let names: Vec<Option<String>> = names.await?;
     let mut all = MemberActionSummary::default();
@@ -225,7 +251,11 @@ pub(super) fn return_url(call: &PageCall) -> String {
 }
 
 /// Builds the confirmation for removing users. It is needed only if the undo data does not fit into a URL.
-async fn removal_prompt(visitor: &AuthenticatedRequest, context: &GroupContext, users: &[UserId]) -> Result<Option<ConfirmationPrompt>, PageError> {
+async fn removal_prompt(
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+    users: &[UserId],
+) -> Result<Option<ConfirmationPrompt>, PageError> {
     let mut before = MembershipUndo::default();
     for user in users {
         if let Ok((previous, current)) = apply_to_user(visitor, context, *user, MemberAction::Remove, true).await? {
@@ -258,7 +288,12 @@ async fn undo_changes(visitor: &AuthenticatedRequest, context: &GroupContext) ->
     let (realm, caller, mut failures) = (visitor.realm(), &visitor.caller, 0);
     for (user, previous) in before.by_user() {
         let result = visitor.transact(|tx| match restore_memberships(tx, realm, (user, &previous), caller) {
-            Err(abort) if matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => {
+            Err(abort)
+                if matches!(
+                    abort.denial(),
+                    Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)
+                ) =>
+            {
                 Ok(TxDecision::NoWrite(false))
             }
             decided => Ok(decided?.map(|result| result.is_ok())),
@@ -302,12 +337,18 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             day => match parse_end_of_day(day) {
                 Some(ends_ms) => (MemberAction::SetExpiry(ends_ms), "group-page-ends", "group-page-was-ending"),
                 None => {
-                    return detail::render(&visitor, &context, GroupFormErrors::for_field(ENDS, lang.text("group-requests-no-day"))).await;
+                    return detail::render(
+                        &visitor,
+                        &context,
+                        GroupFormErrors::for_field(ENDS, lang.text("group-requests-no-day")),
+                    )
+                    .await;
                 }
             },
         },
         _ => return Err(visitor.page.fail(PageErrorKind::BadRequest)),
     };
-    let outcome = apply_to_all(&visitor, &context, &selected, action).await?.into_outcome(lang, &context, changed, unchanged);
+    let outcome =
+        apply_to_all(&visitor, &context, &selected, action).await?.into_outcome(lang, &context, changed, unchanged);
     visitor.redirect_with_outcome(&return_url(&visitor.page.call), outcome).await
 }

@@ -13,10 +13,10 @@ use raft_store_core::{AbortError, Read as _, StoredRecord, View};
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::group::Memberships;
 use woad_identity::listing::users::{PageCursor, UserListQuery};
-use woad_identity::listing::{ListField, ResourceId, RealmLists};
+use woad_identity::listing::{ListField, RealmLists, ResourceId};
 use woad_identity::{GroupId, UserId};
-use woad_ui::error::PageError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
 use woad_ui::{csv, expiry_date, pagination};
 
 use super::GroupContext;
@@ -69,7 +69,12 @@ impl MemberQuery<'_> {
     }
 
     /// Returns one page of matching members.
-    pub(super) fn find(&self, reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, group: GroupId) -> Result<MemberBatch, AbortError> {
+    pub(super) fn find(
+        &self,
+        reader: ReadAccess<'_, View<'_>>,
+        lists: &RealmLists,
+        group: GroupId,
+    ) -> Result<MemberBatch, AbortError> {
         let all = reader.members(group, None, MAX_SMALL_GROUP + 1)?;
         if all.len() > MAX_SMALL_GROUP {
             let (rows, next) = self.find_in_large_group(reader, lists, group)?;
@@ -77,9 +82,16 @@ impl MemberQuery<'_> {
         }
         let group_size = Some(all.len());
         let any_expiring = all.iter().any(|membership| self.expires_soon(membership));
-        let mut by_user: BTreeMap<ResourceId, StoredRecord<Memberships>> =
-            all.into_iter().filter(|membership| self.matches(membership)).map(|membership| (membership.key.1.0, membership)).collect();
-        let query = UserListQuery { only_ids: Some(by_user.keys().copied().collect()), page_size: PAGE_SIZE, ..self.user_query(reader) };
+        let mut by_user: BTreeMap<ResourceId, StoredRecord<Memberships>> = all
+            .into_iter()
+            .filter(|membership| self.matches(membership))
+            .map(|membership| (membership.key.1.0, membership))
+            .collect();
+        let query = UserListQuery {
+            only_ids: Some(by_user.keys().copied().collect()),
+            page_size: PAGE_SIZE,
+            ..self.user_query(reader)
+        };
         let found = query.fetch_page(&lists.users);
         let rows = found.ids.iter().filter_map(|id| by_user.remove(id)).collect();
         Ok(MemberBatch { rows, next: found.next, total: found.total, group_size, some_end: any_expiring })
@@ -89,7 +101,12 @@ impl MemberQuery<'_> {
     fn user_query(&self, reader: ReadAccess<'_, View<'_>>) -> UserListQuery {
         let after = Some(self.after).filter(|after| !after.is_empty());
         let after = after.and_then(|after| PageCursor::parse(ListField::UserName, false, after));
-        UserListQuery { terms: UserListQuery::parse_terms(self.text), summary_only: reader.is_summary_only(), after, ..UserListQuery::default() }
+        UserListQuery {
+            terms: UserListQuery::parse_terms(self.text),
+            summary_only: reader.is_summary_only(),
+            after,
+            ..UserListQuery::default()
+        }
     }
 
     /// Returns one page of a large group's members, and the cursor of the next page.
@@ -99,7 +116,11 @@ impl MemberQuery<'_> {
         lists: &RealmLists,
         group: GroupId,
     ) -> Result<(Vec<StoredRecord<Memberships>>, Option<String>), AbortError> {
-        if self.text.is_empty() { self.scan_large_group(reader, group) } else { self.search_large_group(reader, lists, group) }
+        if self.text.is_empty() {
+            self.scan_large_group(reader, group)
+        } else {
+            self.search_large_group(reader, lists, group)
+        }
     }
 
     /// Returns one page of a large group's members in storage order.
@@ -168,9 +189,16 @@ impl CsvExport {
         let rows = self.visitor.read_listings(Permission::ReadGroup(self.group), |reader, lists| {
             let batch = reader.members(self.group, self.after, BATCH_SIZE)?;
             let next = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(|last| last.key.1);
-            let mut by_user: BTreeMap<ResourceId, u64> =
-                batch.iter().filter(|membership| member_query.matches(membership)).map(|membership| (membership.key.1.0, membership.row.ends_ms)).collect();
-            let query = UserListQuery { only_ids: Some(by_user.keys().copied().collect()), page_size: BATCH_SIZE, ..member_query.user_query(reader) };
+            let mut by_user: BTreeMap<ResourceId, u64> = batch
+                .iter()
+                .filter(|membership| member_query.matches(membership))
+                .map(|membership| (membership.key.1.0, membership.row.ends_ms))
+                .collect();
+            let query = UserListQuery {
+                only_ids: Some(by_user.keys().copied().collect()),
+                page_size: BATCH_SIZE,
+                ..member_query.user_query(reader)
+            };
             let mut rows = String::new();
             for id in query.fetch_page(&lists.users).ids {
                 let Some(user) = reader.user(UserId(id))?.map(|user| user.row) else { continue };
@@ -202,7 +230,8 @@ pub(super) fn download(visitor: AuthenticatedRequest, context: GroupContext) -> 
         if export.is_done {
             return Ok(None);
         }
-        let (rows, next) = export.next_rows().await.map_err(|_| io::Error::other("failed to read the rest of the member list"))?;
+        let (rows, next) =
+            export.next_rows().await.map_err(|_| io::Error::other("failed to read the rest of the member list"))?;
         Ok(Some((rows, CsvExport { after: next, is_done: next.is_none(), ..export })))
     });
     csv::download("members", Body::from_stream(stream::iter([Ok::<_, io::Error>(headers)]).chain(rows)))

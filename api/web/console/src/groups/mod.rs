@@ -1,19 +1,19 @@
 //! `/groups`: the group tree and a page for each group, shared by administrators and group managers.
 
-mod member_actions;
 mod add_members;
-pub(crate) mod undo;
-mod edit;
-pub(crate) mod picker;
+mod create;
 mod delete;
+mod detail;
+mod edit;
 mod labels;
 mod managers;
+mod member_actions;
 mod members;
-mod create;
-mod detail;
 mod move_group;
+pub(crate) mod picker;
 pub(crate) mod scope;
 mod tree;
+pub(crate) mod undo;
 mod user_lookup;
 
 #[cfg(test)]
@@ -25,10 +25,10 @@ use woad_http::{Route, Services};
 use woad_identity::GroupId;
 use woad_identity::access::{self, Permission};
 use woad_identity::group::{Group, MAX_DEPTH};
-use woad_ui::error::PageError;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::menu::MenuSection;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
@@ -101,7 +101,11 @@ struct AncestorLink {
 }
 
 /// Loads a group's ancestors, starting at the root.
-fn load_ancestors(visitor: &AuthenticatedRequest, read: &impl Read, parent: Option<GroupId>) -> Result<Vec<AncestorLink>, AbortError> {
+fn load_ancestors(
+    visitor: &AuthenticatedRequest,
+    read: &impl Read,
+    parent: Option<GroupId>,
+) -> Result<Vec<AncestorLink>, AbortError> {
     let reader = visitor.authorize_read(read, Permission::ReadGroups)?;
     let (mut all, mut next) = (Vec::new(), parent);
     while let Some(id) = next.filter(|_| all.len() < MAX_DEPTH) {

@@ -7,15 +7,15 @@ use woad_http::page::PageCall;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
 use woad_identity::group::{MAX_MOVED_MEMBERS, MoveGroupError, set_parent};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
 use woad_ui::input::FormInput;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::picker::{self, GroupSelection, GroupScope};
+use super::picker::{self, GroupScope, GroupSelection};
 use super::{GroupContext, with_undo_fields};
 use crate::referrers::name_error_key;
 
@@ -26,7 +26,11 @@ fn form_url(context: &GroupContext) -> String {
     format!("{}/move", context.href())
 }
 
-async fn render(visitor: &AuthenticatedRequest, context: &GroupContext, errors: FormErrors) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+    errors: FormErrors,
+) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let current_parent = context.full_name.rsplit_once('/').map_or("", |(current_parent, _)| current_parent);
     let parent = FormInput {
@@ -76,16 +80,25 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render(&visitor, &context, FormErrors::empty()).await;
     }
     let (lang, current_parent) = (visitor.lang(), context.row.parent());
-    let (parent, name): (Option<GroupId>, String) = match picker::parse_selection(&visitor, PARENT, &GroupScope::All).await? {
-        GroupSelection::Empty => (None, String::new()),
-        GroupSelection::Group { id, full_name } => (Some(id), full_name),
-        GroupSelection::Unknown => return render(&visitor, &context, FormErrors::single(PARENT, lang.text("tree-unknown"))).await,
-    };
+    let (parent, name): (Option<GroupId>, String) =
+        match picker::parse_selection(&visitor, PARENT, &GroupScope::All).await? {
+            GroupSelection::Empty => (None, String::new()),
+            GroupSelection::Group { id, full_name } => (Some(id), full_name),
+            GroupSelection::Unknown => {
+                return render(&visitor, &context, FormErrors::single(PARENT, lang.text("tree-unknown"))).await;
+            }
+        };
     if parent == current_parent {
-        return visitor.redirect_with_outcome(&context.href(), FlashMessage::success(lang.text("group-page-move-is"))).await;
+        return visitor
+            .redirect_with_outcome(&context.href(), FlashMessage::success(lang.text("group-page-move-is")))
+            .await;
     }
     let members = visitor.read(|view| {
-        let members = visitor.authorize_read(view, Permission::ReadGroup(context.id))?.members(context.id, None, MAX_MOVED_MEMBERS + 1)?;
+        let members = visitor.authorize_read(view, Permission::ReadGroup(context.id))?.members(
+            context.id,
+            None,
+            MAX_MOVED_MEMBERS + 1,
+        )?;
         Ok(members.len())
     });
     let members = if parent.is_some() { members.await? } else { 0 };

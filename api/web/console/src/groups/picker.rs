@@ -7,11 +7,11 @@
 
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
-use woad_identity::listing::{SearchResults, RealmLists};
+use woad_identity::listing::{RealmLists, SearchResults};
 use woad_identity::text::trim;
-use woad_ui::error::PageError;
-use woad_ui::input::{InputChoice, FormInput, InputKind};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 pub(crate) use super::scope::GroupScope;
 
@@ -43,7 +43,11 @@ fn submitted_text<'a>(visitor: &'a AuthenticatedRequest, id: &str) -> &'a str {
 }
 
 /// Parses the field `id`, accepting only the groups in `scope`.
-pub(crate) async fn parse_selection(visitor: &AuthenticatedRequest, id: &str, scope: &GroupScope) -> Result<GroupSelection, PageError> {
+pub(crate) async fn parse_selection(
+    visitor: &AuthenticatedRequest,
+    id: &str,
+    scope: &GroupScope,
+) -> Result<GroupSelection, PageError> {
     let text = submitted_text(visitor, id);
     if text.is_empty() {
         return Ok(GroupSelection::Empty);
@@ -57,7 +61,11 @@ pub(crate) async fn parse_selection(visitor: &AuthenticatedRequest, id: &str, sc
 
 /// Builds the picker's inputs, with the submitted text and any candidate groups. `field` is a text input whose value is
 /// a full group name.
-pub(crate) async fn build_inputs(visitor: &AuthenticatedRequest, field: FormInput, scope: &GroupScope) -> Result<Vec<FormInput>, PageError> {
+pub(crate) async fn build_inputs(
+    visitor: &AuthenticatedRequest,
+    field: FormInput,
+    scope: &GroupScope,
+) -> Result<Vec<FormInput>, PageError> {
     let (lang, is_submitted) = (visitor.lang(), !visitor.form().parameters().is_empty());
     let text = if is_submitted { submitted_text(visitor, &field.id).to_owned() } else { field.value.clone() };
     let names = |lists: &RealmLists, found: &SearchResults| -> Vec<String> {
@@ -69,7 +77,9 @@ pub(crate) async fn build_inputs(visitor: &AuthenticatedRequest, field: FormInpu
             if all.total <= MAX_OPTIONS {
                 return Ok((Some(names(lists, &all)), true, Vec::new(), 0));
             }
-            if text.is_empty() || reader.group_by_full_name(&text)?.is_some_and(|group| scope.contains(lists, group.key.1)) {
+            if text.is_empty()
+                || reader.group_by_full_name(&text)?.is_some_and(|group| scope.contains(lists, group.key.1))
+            {
                 return Ok((None, true, Vec::new(), 0));
             }
             let mut found = scope.search(lists, &text, 0..MAX_OPTIONS);
@@ -87,17 +97,28 @@ pub(crate) async fn build_inputs(visitor: &AuthenticatedRequest, field: FormInpu
             (true, _) => Some(InputChoice::new("", lang.text("tree-choose"))),
             (false, _) => Some(InputChoice::new("", lang.text("tree-none-chosen"))),
         };
-        let choices = placeholder.into_iter().chain(options.into_iter().map(|name| InputChoice::new(name.clone(), name)));
-        return Ok(vec![FormInput { typed: InputKind::Select(choices.collect()), value: text, hint: String::new(), ..field }]);
+        let choices =
+            placeholder.into_iter().chain(options.into_iter().map(|name| InputChoice::new(name.clone(), name)));
+        return Ok(vec![FormInput {
+            typed: InputKind::Select(choices.collect()),
+            value: text,
+            hint: String::new(),
+            ..field
+        }]);
     }
     let hint = if field.hint.is_empty() { lang.text("tree-choose-hint") } else { field.hint.clone() };
     let id = format!("{}{CANDIDATE_SUFFIX}", field.id);
     let mut all = vec![FormInput { value: text, hint, max: 512, ..field }];
     if !is_known && !candidates.is_empty() {
         let more = total.saturating_sub(candidates.len());
-        let hint = if more == 0 { String::new() } else { lang.with("tree-alike-more", "number", lang.format_number(more)) };
+        let hint =
+            if more == 0 { String::new() } else { lang.with("tree-alike-more", "number", lang.format_number(more)) };
         let choices = candidates.into_iter().map(|name| InputChoice::new(name.clone(), name)).collect();
-        all.push(FormInput { typed: InputKind::Radio(choices), hint, ..FormInput::single_line(&id, lang.text("tree-alike"), "off") });
+        all.push(FormInput {
+            typed: InputKind::Radio(choices),
+            hint,
+            ..FormInput::single_line(&id, lang.text("tree-alike"), "off")
+        });
     }
     Ok(all)
 }

@@ -4,9 +4,9 @@ use std::ops::Range;
 
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
-use woad_identity::listing::{SearchResults, ResourceId, RealmLists};
-use woad_ui::error::PageError;
+use woad_identity::listing::{RealmLists, ResourceId, SearchResults};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
 
 /// The set of groups that a user may read or manage.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,7 +34,9 @@ impl GroupScope {
             if visitor.has_permission(view, global_permission)? {
                 return Ok(Self::All);
             }
-            let managed = visitor.authorize_read(view, Permission::ReadUserGroups(visitor.user_id()))?.managed_groups(visitor.user_id())?;
+            let managed = visitor
+                .authorize_read(view, Permission::ReadUserGroups(visitor.user_id()))?
+                .managed_groups(visitor.user_id())?;
             Ok(Self::Subtrees(managed.into_iter().map(|GroupId(id)| id).collect()))
         });
         scope.await
@@ -57,19 +59,23 @@ impl GroupScope {
     /// Returns the groups at the top of the visible tree.
     pub(super) fn roots(&self, lists: &RealmLists, range: Range<usize>) -> SearchResults {
         let Self::Subtrees(roots) = self else { return lists.child_groups(None, range) };
-        let mut by_name: Vec<(String, ResourceId)> = roots.iter().filter_map(|root| Some((lists.group_name(root)?, *root))).collect();
+        let mut by_name: Vec<(String, ResourceId)> =
+            roots.iter().filter_map(|root| Some((lists.group_name(root)?, *root))).collect();
         by_name.sort_unstable();
         let total = by_name.len();
-        SearchResults { total, ids: by_name.into_iter().map(|(_, id)| id).skip(range.start).take(range.len()).collect() }
+        SearchResults {
+            total,
+            ids: by_name.into_iter().map(|(_, id)| id).skip(range.start).take(range.len()).collect(),
+        }
     }
 
     /// Returns whether a group is in this set.
     pub(super) fn contains(&self, lists: &RealmLists, id: GroupId) -> bool {
         match self {
             Self::All => true,
-            Self::Subtrees(roots) => {
-                roots.iter().any(|root| *root == id.0 || lists.descendant_groups(root, 0..usize::MAX).ids.contains(&id.0))
-            }
+            Self::Subtrees(roots) => roots
+                .iter()
+                .any(|root| *root == id.0 || lists.descendant_groups(root, 0..usize::MAX).ids.contains(&id.0)),
         }
     }
 }

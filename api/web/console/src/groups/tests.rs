@@ -1,13 +1,13 @@
 use http::header::LOCATION;
-use woad_identity::group::{self, NewGroup, MembershipPeriod};
+use woad_identity::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::listing::ListCache;
 use woad_identity::restore::apply_held_end_date;
 use woad_identity::user::Provenance;
 use woad_identity::{Caller, GroupId, UserId};
 
+use super::members::{MemberQuery, PAGE_SIZE};
 use super::undo::restore_memberships;
-use super::members::{PAGE_SIZE, MemberQuery};
-use crate::testing::{ADA, TestResponse, BEN, Browser, MIRA, PageExt, ConsoleFixture, vo};
+use crate::testing::{ADA, BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
 
 /// The maximum size of a page, in bytes.
 const MAX_PAGE_BYTES: usize = 100 * 1024;
@@ -69,7 +69,13 @@ async fn removed_member_keeps_account_and_undo_restores_expiry() {
     let (before, browser) = (membership_expiries(&fixture, MIRA), fixture.browser("ada"));
     let atlas = format!("/groups/{}", id(1));
     let page = browser.get(&atlas).await;
-    assert!(page.contains_text("2 members") && page.contains_text("31 January 2027") && page.contains_text("Remove from atlas"), "{}", page.text);
+    assert!(
+        page.contains_text("2 members")
+            && page.contains_text("31 January 2027")
+            && page.contains_text("Remove from atlas"),
+        "{}",
+        page.text
+    );
 
     let box_of_mira = format!("person-{MIRA}");
     let removed = browser.submit_form_to(&atlas, &page, &atlas, &[(&box_of_mira, "true"), ("act", "remove")]).await;
@@ -92,7 +98,11 @@ async fn manager_sees_own_group_however_many_sort_before_it() {
     fixture.run_operation(|tx| group::add_manager(tx, &vo(), id(1), MIRA, &Caller::system()));
     let browser = fixture.browser("mira");
     let list = browser.get("/groups").await;
-    assert!(list.contains_text("1 group") && list.contains_text("zeta") && !list.contains_text("a group called"), "{}", list.text);
+    assert!(
+        list.contains_text("1 group") && list.contains_text("zeta") && !list.contains_text("a group called"),
+        "{}",
+        list.text
+    );
     let field = browser.get("/groups/new").await;
     assert!(field.contains_text("<option value=\"zeta\"") && !field.contains_text("a group called"), "{}", field.text);
     assert_eq!(browser.get(&format!("/groups/{}", id(1))).await.status, 200);
@@ -122,7 +132,11 @@ async fn no_page_lists_all_groups_and_each_is_found_in_one_step() {
     assert!(top.contains_text("2 groups") && top.contains_text("601 groups"), "{}", top.text);
     let level = format!("/groups?below={}", id(1));
     let opened = page(&level).await;
-    assert!(opened.contains_text("600 groups") && opened.contains_text("1–100 of 600") && !opened.contains_text(">deep<"), "{}", opened.text);
+    assert!(
+        opened.contains_text("600 groups") && opened.contains_text("1–100 of 600") && !opened.contains_text(">deep<"),
+        "{}",
+        opened.text
+    );
     let last = page(&format!("{level}&from=500")).await;
     assert!(last.contains_text("a group called 0599"), "{}", last.text);
     assert!(page(&format!("/groups/{}", id(1))).await.contains_text("All 600 groups below"));
@@ -155,7 +169,11 @@ async fn manager_adds_pasted_list_and_gets_result_per_user() {
     assert_eq!(membership_expiries(&fixture, BEN), [("zeta".to_owned(), END_OF_JANUARY_MS)]);
     let (_, page) = follow_redirect(&browser, &browser.submit_form(&to, &page, &[]).await).await;
     assert!(page.contains_text("Nobody is in this group yet."), "{}", page.text);
-    assert!(page.contains_text("Change description") && !page.contains_text("Change name"), "managers rename nothing: {}", page.text);
+    assert!(
+        page.contains_text("Change description") && !page.contains_text("Change name"),
+        "managers rename nothing: {}",
+        page.text
+    );
     assert_eq!(browser.get(&format!("/groups/{}/move", id(1))).await.status, 403);
 }
 
@@ -212,7 +230,8 @@ fn pages_of_a_large_group_hold_each_member_once() {
         let (mut found, mut after) = (Vec::new(), String::new());
         loop {
             let wanted = MemberQuery { text, soon: false, after: &after, now: 0 };
-            let (rows, next) = fixture.read_as_system(|reader| wanted.find_in_large_group(reader, &lists.for_realm(reader), id(1)));
+            let (rows, next) =
+                fixture.read_as_system(|reader| wanted.find_in_large_group(reader, &lists.for_realm(reader), id(1)));
             found.extend(rows.iter().map(|row| row.key.1));
             let Some(next) = next else { break };
             assert_eq!(rows.len(), PAGE_SIZE);
@@ -231,16 +250,26 @@ async fn expiry_changes_for_selected_members() {
     join_group(&fixture, BEN, id(1), 0);
     let (browser, atlas) = (fixture.browser("ada"), format!("/groups/{}", id(1)));
     let soon = browser.get(&format!("{atlas}?only=soon")).await;
-    assert!(soon.contains_text("1 member fits.") && soon.contains_text("Mira") && !soon.contains_text(">Ben<"), "{}", soon.text);
+    assert!(
+        soon.contains_text("1 member fits.") && soon.contains_text("Mira") && !soon.contains_text(">Ben<"),
+        "{}",
+        soon.text
+    );
     let (mira, ben) = (format!("person-{MIRA}"), format!("person-{BEN}"));
     let page = browser.get(&atlas).await;
     let both = [(&*mira, "true"), (&*ben, "true"), ("ends", "28.2.2027"), ("act", "end")];
     let (to, page) = follow_redirect(&browser, &browser.submit_form_to(&atlas, &page, &atlas, &both).await).await;
     assert!(page.contains_text("Mira has a new last day in atlas."), "{}", page.text);
     let february = END_OF_JANUARY_MS + 28 * 86_400_000;
-    assert_eq!((membership_expiries(&fixture, MIRA)[0].1, membership_expiries(&fixture, BEN)[0].1), (february, february));
+    assert_eq!(
+        (membership_expiries(&fixture, MIRA)[0].1, membership_expiries(&fixture, BEN)[0].1),
+        (february, february)
+    );
     follow_redirect(&browser, &browser.submit_form(&to, &page, &[]).await).await;
-    assert_eq!((membership_expiries(&fixture, MIRA)[0].1, membership_expiries(&fixture, BEN)[0].1), (END_OF_JANUARY_MS, 0));
+    assert_eq!(
+        (membership_expiries(&fixture, MIRA)[0].1, membership_expiries(&fixture, BEN)[0].1),
+        (END_OF_JANUARY_MS, 0)
+    );
 
     let page = browser.get(&atlas).await;
     let nobody = browser.submit_form_to(&atlas, &page, &atlas, &[("act", "remove")]).await;
@@ -282,9 +311,17 @@ async fn group_is_renamed_moved_and_deleted_after_confirmation() {
 
     let delete = format!("{pulsars}/delete");
     let prompt = browser.submit_form_to(&pulsars, &page, &delete, &[]).await;
-    assert!(prompt.contains_text("1 person is in it.") && prompt.contains_text("1 group below it is deleted"), "{}", prompt.text);
+    assert!(
+        prompt.contains_text("1 person is in it.") && prompt.contains_text("1 group below it is deleted"),
+        "{}",
+        prompt.text
+    );
     let (to, page) = follow_redirect(&browser, &browser.submit_form(&delete, &prompt, &[]).await).await;
-    assert!(to.starts_with(&format!("/groups/{}", id(1))) && page.contains_text("atlas/pulsars is deleted."), "{}", page.text);
+    assert!(
+        to.starts_with(&format!("/groups/{}", id(1))) && page.contains_text("atlas/pulsars is deleted."),
+        "{}",
+        page.text
+    );
     assert!(fixture.read_as_system(|reader| Ok(reader.group(id(3))?.is_none() && reader.user(MIRA)?.is_some())));
 }
 
@@ -303,5 +340,8 @@ async fn undoing_new_expiry_keeps_subgroup_date_on_hold() {
     fixture.run_operation(|tx| restore_memberships(tx, &vo(), (MIRA, &spans), &Caller::system()));
     assert_eq!(membership_expiries(&fixture, MIRA), before);
     assert!(fixture.run_operation(|tx| apply_held_end_date(tx, &key, &Caller::system())));
-    assert_eq!(membership_expiries(&fixture, MIRA), [("atlas".into(), END_OF_JANUARY_MS), ("atlas/pulsars".into(), held_end)]);
+    assert_eq!(
+        membership_expiries(&fixture, MIRA),
+        [("atlas".into(), END_OF_JANUARY_MS), ("atlas/pulsars".into(), held_end)]
+    );
 }

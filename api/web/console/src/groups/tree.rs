@@ -11,17 +11,17 @@ use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::GroupId;
 use woad_identity::access::{Permission, ReadAccess};
-use woad_identity::listing::{SearchResults, ResourceId, RealmLists};
+use woad_identity::listing::{RealmLists, ResourceId, SearchResults};
 use woad_identity::text::to_single_line;
-use woad_ui::error::PageError;
-use woad_ui::pagination::{self, Pagination};
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, csv, page};
+use woad_ui::error::PageError;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
+use woad_ui::pagination::{self, Pagination};
+use woad_ui::{csv, page, urls};
 
 use super::scope::GroupScope;
-use super::{AncestorLink, load_ancestors, nav_entry, href};
+use super::{AncestorLink, href, load_ancestors, nav_entry};
 
 /// The number of groups per page, unless the user chooses another.
 const DEFAULT_PAGE_SIZE: &str = "100";
@@ -96,7 +96,13 @@ pub(super) fn level_href(id: GroupId) -> String {
     urls::build("/groups", &[("below", &id.to_string())])
 }
 
-fn build_row(lang: Lang, reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, id: ResourceId, is_flat: bool) -> Result<Option<GroupRow>, AbortError> {
+fn build_row(
+    lang: Lang,
+    reader: ReadAccess<'_, View<'_>>,
+    lists: &RealmLists,
+    id: ResourceId,
+    is_flat: bool,
+) -> Result<Option<GroupRow>, AbortError> {
     let Some(group) = reader.group(GroupId(id))? else { return Ok(None) };
     let full_name = if is_flat { lists.group_name(&id) } else { None };
     let below = lists.descendant_groups(&id, 0..0).total;
@@ -120,7 +126,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         "" => None,
         id => Some(GroupId::parse(id).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?),
     };
-    let tree_query = GroupTreeQuery { scope: GroupScope::readable(&visitor).await?, parent: level, text: visitor.query_param("search") };
+    let tree_query = GroupTreeQuery {
+        scope: GroupScope::readable(&visitor).await?,
+        parent: level,
+        text: visitor.query_param("search"),
+    };
     if visitor.query_param("as") == "csv" {
         return download(&visitor, &tree_query).await;
     }
@@ -136,8 +146,13 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     });
     let (total, lines, title) = found.await?;
     let frame = visitor.read(|view| {
-        let can_add = visitor.has_permission(view, tree_query.parent.map_or(Permission::CreateSubgroups, Permission::ManageGroup))?;
-        Ok((visitor.shell(view, nav_entry(&visitor, view)?)?, load_ancestors(&visitor, view, tree_query.parent)?, can_add))
+        let can_add = visitor
+            .has_permission(view, tree_query.parent.map_or(Permission::CreateSubgroups, Permission::ManageGroup))?;
+        Ok((
+            visitor.shell(view, nav_entry(&visitor, view)?)?,
+            load_ancestors(&visitor, view, tree_query.parent)?,
+            can_add,
+        ))
     });
     let (shell, ancestors, can_add) = frame.await?;
     let is_search = !tree_query.text.is_empty();
@@ -163,7 +178,10 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 async fn download(visitor: &AuthenticatedRequest, tree_query: &GroupTreeQuery<'_>) -> Result<Response, PageError> {
     let rows = visitor.read_listings(tree_query.permission(), |_, lists| {
         let found = tree_query.find(lists, 0..usize::MAX).ids;
-        Ok(found.iter().filter_map(|id| Some(csv::format_row([lists.group_name(id)?, GroupId(*id).to_string()]))).collect())
+        Ok(found
+            .iter()
+            .filter_map(|id| Some(csv::format_row([lists.group_name(id)?, GroupId(*id).to_string()])))
+            .collect())
     });
     let rows: String = rows.await?;
     Ok(csv::download("groups", Body::from(csv::format_header(["full_name", "id"]) + &rows)))

@@ -8,7 +8,7 @@ use woad_identity::access::{self, Permission};
 use woad_identity::group::{MembershipPeriod, add_member, remove_member};
 use woad_identity::step::{self, TransactionStep};
 use woad_identity::user::Provenance;
-use woad_identity::{Caller, TxResult, DomainError, GroupId, RealmId, UserId};
+use woad_identity::{Caller, DomainError, GroupId, RealmId, TxResult, UserId};
 
 use super::MAX_OUTCOME_BYTES;
 
@@ -109,10 +109,15 @@ pub(crate) fn restore_memberships(
         let reader = access::authorize_read(tx, realm, caller, Permission::ReadGroups)?;
         let name = reader.full_name(*group)?.unwrap_or_default();
         let parent = reader.group(*group)?.and_then(|group| group.row.parent());
-        let parent_end = previous_periods.iter().find(|(id, _)| Some(*id) == parent).and_then(|(_, previous)| *previous).map(|(_, end)| end);
+        let parent_end = previous_periods
+            .iter()
+            .find(|(id, _)| Some(*id) == parent)
+            .and_then(|(_, previous)| *previous)
+            .map(|(_, end)| end);
         // An inherited expiry is inherited again. An explicit one would replace a date that was put on hold after a
         // restore.
-        let previous = previous.map(|(starts_ms, ends_ms)| (starts_ms, if parent_end == Some(ends_ms) { 0 } else { ends_ms }));
+        let previous =
+            previous.map(|(starts_ms, ends_ms)| (starts_ms, if parent_end == Some(ends_ms) { 0 } else { ends_ms }));
         all.push((name.matches('/').count(), *group, previous));
     }
     all.sort_unstable();

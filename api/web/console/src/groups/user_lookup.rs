@@ -8,8 +8,8 @@ use woad_identity::listing::RealmLists;
 use woad_identity::listing::users::UserListQuery;
 use woad_identity::text::trim;
 use woad_identity::user::Users;
-use woad_ui::input::{InputChoice, FormInput, InputKind};
 use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 /// The maximum number of candidates offered.
 const MAX_CANDIDATES: usize = 10;
@@ -26,9 +26,14 @@ pub(super) enum UserMatch {
 }
 
 /// Resolves `text` to a user or to a list of candidates.
-pub(super) fn resolve(reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, text: &str) -> Result<UserMatch, AbortError> {
+pub(super) fn resolve(
+    reader: ReadAccess<'_, View<'_>>,
+    lists: &RealmLists,
+    text: &str,
+) -> Result<UserMatch, AbortError> {
     // Accept the form that email clients copy: `Mira Vogt <mira@example.org>`.
-    let email_address = text.split_once('<').and_then(|(_, rest)| rest.split_once('>')).map(|(email_address, _)| email_address);
+    let email_address =
+        text.split_once('<').and_then(|(_, rest)| rest.split_once('>')).map(|(email_address, _)| email_address);
     let text = trim(email_address.unwrap_or(text));
     if let Some(user) = reader.user_by_name(text)? {
         return Ok(UserMatch::Unique(user.key.1));
@@ -42,9 +47,14 @@ pub(super) fn resolve(reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, text
         if terms.is_empty() {
             return Ok(UserMatch::NotFound);
         }
-        for id in (UserListQuery { terms, summary_only: reader.is_summary_only(), page_size: MAX_CANDIDATES, ..UserListQuery::default() })
-            .fetch_page(&lists.users)
-            .ids
+        for id in (UserListQuery {
+            terms,
+            summary_only: reader.is_summary_only(),
+            page_size: MAX_CANDIDATES,
+            ..UserListQuery::default()
+        })
+        .fetch_page(&lists.users)
+        .ids
         {
             found.extend(reader.user(UserId(id))?);
         }
@@ -65,5 +75,8 @@ pub(super) fn candidate_input(lang: Lang, id: &str, text: &str, users: &[StoredR
         }
     };
     let choices = users.iter().map(choice).collect();
-    FormInput { typed: InputKind::Radio(choices), ..FormInput::single_line(id, lang.with("group-page-whom", "text", text), "off") }
+    FormInput {
+        typed: InputKind::Radio(choices),
+        ..FormInput::single_line(id, lang.with("group-page-whom", "text", text), "off")
+    }
 }

@@ -2,8 +2,8 @@
 
 mod clients;
 mod indigo_redirects;
-mod tasks;
 mod show;
+mod tasks;
 
 #[cfg(test)]
 mod tests;

@@ -7,12 +7,12 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
 use woad_ui::pagination::Pagination;
-use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::clients::{self, ClientLink};
 use super::tasks::{self, UserTask};

@@ -7,9 +7,9 @@ use woad_enrolment::PendingCounts;
 use woad_enrolment::membership_expiry::NOTICE_PERIOD;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::aup;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{time_format, support};
+use woad_ui::i18n::Lang;
+use woad_ui::{support, time_format};
 
 /// A pending task, with a link to complete it.
 pub(super) struct UserTask {
@@ -53,7 +53,8 @@ pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
         all.push(UserTask { title, words: lang.text("home-end-words"), onwards: support_link });
     }
     all.extend(expiring_memberships_task(visitor, reader, soon)?);
-    let PendingCounts { registrations, group_requests, claims, .. } = PendingCounts::count(view, realm, &visitor.caller)?;
+    let PendingCounts { registrations, group_requests, claims, .. } =
+        PendingCounts::count(view, realm, &visitor.caller)?;
     for (count, key, message, href, button) in [
         (registrations, "home-registrations", "home-registrations-words", "/requests", "home-registrations-go"),
         (group_requests, "home-requests", "home-requests-words", "/requests/groups", "home-requests-go"),
@@ -68,7 +69,11 @@ pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
 
 /// Builds one task for all memberships that expire soon. A membership that expires together with its parent group's is
 /// not listed.
-fn expiring_memberships_task(visitor: &AuthenticatedRequest, reader: ReadAccess<'_, View<'_>>, soon: u64) -> Result<Option<UserTask>, AbortError> {
+fn expiring_memberships_task(
+    visitor: &AuthenticatedRequest,
+    reader: ReadAccess<'_, View<'_>>,
+    soon: u64,
+) -> Result<Option<UserTask>, AbortError> {
     let lang = visitor.lang();
     let all = reader.user_memberships(visitor.user_id())?;
     let expiring: BTreeMap<_, _> = all

@@ -2,11 +2,11 @@
 
 use woad_identity::ClientId;
 use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::group::{NewGroup, MembershipPeriod, add_member, create};
+use woad_identity::group::{MembershipPeriod, NewGroup, add_member, create};
 use woad_identity::user::Provenance;
 use woad_identity::{Caller, GroupId};
 
-use crate::testing::{MIRA, PageExt, ConsoleFixture, vo};
+use crate::testing::{ConsoleFixture, MIRA, PageExt, vo};
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 

@@ -9,16 +9,16 @@ use woad_identity::access::Permission;
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::references::ReferenceTarget;
 use woad_identity_sources::{SourceChange, SourceChangeError, SourceView, scim_keys, sync_runs};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::html::plain;
 use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
 use woad_ui::page;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::show::{ActionOutput, render};
-use super::{LIST_PATH, request_context, href, load_source};
+use super::{LIST_PATH, href, load_source, request_context};
 use crate::referrers::DeletionNotice;
 
 const ACTION: &str = "act";
@@ -38,13 +38,27 @@ async fn confirm(
     visitor
         .render_confirmation(
             MenuSection::IdentitySources,
-            ConfirmationPrompt { title, words: texts, submit, action, fields, sure: confirmation.to_owned(), back, ..ConfirmationPrompt::default() },
+            ConfirmationPrompt {
+                title,
+                words: texts,
+                submit,
+                action,
+                fields,
+                sure: confirmation.to_owned(),
+                back,
+                ..ConfirmationPrompt::default()
+            },
         )
         .await
 }
 
-async fn request_sync(visitor: &AuthenticatedRequest, id: &SourceId, options: (bool, u64)) -> Result<FlashMessage, PageError> {
-    let requested = visitor.transact(|tx| sync_runs::request_sync(tx, (visitor.realm(), id), options, &visitor.caller)).await?;
+async fn request_sync(
+    visitor: &AuthenticatedRequest,
+    id: &SourceId,
+    options: (bool, u64),
+) -> Result<FlashMessage, PageError> {
+    let requested =
+        visitor.transact(|tx| sync_runs::request_sync(tx, (visitor.realm(), id), options, &visitor.caller)).await?;
     Ok(if requested.is_ok() {
         FlashMessage::success(visitor.lang().text("idm-reading"))
     } else {
@@ -69,9 +83,10 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }
         "preview" => {
             let user = visitor.form().get("person").unwrap_or_else(|| field_value("lines-claims")).to_owned();
-            let result = connection_test::preview(&request_context(&visitor), source_key, &SourceChange::default(), &user)
-                .await
-                .map_err(|error| visitor.page.store_error(error))?;
+            let result =
+                connection_test::preview(&request_context(&visitor), source_key, &SourceChange::default(), &user)
+                    .await
+                    .map_err(|error| visitor.page.store_error(error))?;
             return render(
                 &visitor,
                 source,
@@ -105,14 +120,21 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 Err(SourceChangeError::HasUsers) => FlashMessage::failure(lang.text("idm-has-people")),
                 _ => {
                     return visitor
-                        .redirect_with_outcome(LIST_PATH, FlashMessage::success(lang.with("idm-deleted", "name", source.name.as_str())))
+                        .redirect_with_outcome(
+                            LIST_PATH,
+                            FlashMessage::success(lang.with("idm-deleted", "name", source.name.as_str())),
+                        )
                         .await;
                 }
             }
         }
         "delete" => {
-            let notice =
-                DeletionNotice::read(&visitor, Permission::ReadRealm, &[ReferenceTarget::IdentitySource(id.to_string())]).await?;
+            let notice = DeletionNotice::read(
+                &visitor,
+                Permission::ReadRealm,
+                &[ReferenceTarget::IdentitySource(id.to_string())],
+            )
+            .await?;
             let texts = [
                 lang.with("idm-delete-title", "name", source.name.as_str()),
                 [lang.text("idm-delete-words")].into_iter().chain(notice.cascade).collect::<Vec<_>>().join(" "),

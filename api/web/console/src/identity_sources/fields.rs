@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use woad_http::Form;
-use woad_identity_sources::setting::{self, SourceKind, SETTINGS, SourceSetting, SettingType};
-use woad_ui::input::{InputChoice, FormInput, InputKind};
+use woad_identity_sources::setting::{self, SETTINGS, SettingType, SourceKind, SourceSetting};
 use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 use zeroize::Zeroizing;
 
 /// The message keys for the labels of settings and their choices.
@@ -114,7 +114,7 @@ pub(super) struct InitialSettings {
 }
 
 /// Returns the label of a setting or a choice. Protocol terms are not translated.
-pub(super) fn label(lang: Lang, prefix: &str, name: &str) -> String {
+pub(super) fn setting_text(lang: Lang, prefix: &str, name: &str) -> String {
     let key = format!("{prefix}{}", name.replace('_', "-"));
     if LABEL_KEYS.contains(&key.as_str()) { lang.text(&key) } else { name.to_owned() }
 }
@@ -127,8 +127,10 @@ fn is_multiline(item: &SourceSetting) -> bool {
 /// Returns the name of a setting's form field. The page that preserves a submitted form omits fields with `secret` in
 /// their name.
 pub(super) fn field_name(setting: &SourceSetting) -> String {
-    let (lines, secret) =
-        (if is_multiline(setting) { "lines-" } else { "" }, if setting.value_type == SettingType::Secret { "secret-" } else { "" });
+    let (lines, secret) = (
+        if is_multiline(setting) { "lines-" } else { "" },
+        if setting.value_type == SettingType::Secret { "secret-" } else { "" },
+    );
     format!("{lines}{secret}{}", setting.name)
 }
 
@@ -158,7 +160,7 @@ impl InitialSettings {
 
     /// Builds a setting's input, with the submitted value if there is one. Secrets are never written into a page.
     pub(super) fn input(&self, lang: Lang, setting: &SourceSetting, form: &Form) -> FormInput {
-        let (id, label) = (field_name(setting), label(lang, "idm-set-", setting.name));
+        let (id, label) = (field_name(setting), setting_text(lang, "idm-set-", setting.name));
         let line = FormInput {
             required: false,
             max: if setting.value_type == SettingType::Xml { 131_072 } else { 32_768 },
@@ -167,9 +169,9 @@ impl InitialSettings {
         let typed = match setting.value_type {
             _ if is_multiline(setting) => InputKind::TextArea,
             SettingType::Switch => InputKind::Checkbox,
-            SettingType::Choice(all) => {
-                InputKind::Select(all.iter().map(|item| InputChoice::new(*item, label(lang, "idm-choice-", item))).collect())
-            }
+            SettingType::Choice(all) => InputKind::Select(
+                all.iter().map(|item| InputChoice::new(*item, setting_text(lang, "idm-choice-", item))).collect(),
+            ),
             SettingType::Number(..) => InputKind::SingleLine("numeric"),
             // Use the URL input mode, so that machine-readable names are not autocorrected.
             _ if ![setting::NAME, setting::REQUIRE_MESSAGE].contains(&setting) => InputKind::SingleLine("url"),

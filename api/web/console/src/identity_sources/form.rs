@@ -12,19 +12,19 @@ use woad_http::{Form, Services};
 use woad_identity::access::Permission;
 use woad_identity::text::trim;
 use woad_identity::{SourceId, discovery};
-use woad_identity_sources::setting::{self, SourceKind, PRESETS, SourcePreset, SETTINGS, SourceSetting};
+use woad_identity_sources::setting::{self, PRESETS, SETTINGS, SourceKind, SourcePreset, SourceSetting};
 use woad_identity_sources::{SourceChange, SourceChangeError, SourceView};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::input::{FormInput, InputKind};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::page;
 use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 
 use super::fields::{self, InitialSettings};
-use super::{LIST_PATH, request_context, href, kind_label, load_source};
+use super::{LIST_PATH, href, kind_label, load_source, request_context};
 
 const ID: &str = "id";
 const PRESET: &str = "preset";
@@ -94,7 +94,8 @@ impl SourceFormView {
 
     fn from_source(visitor: &AuthenticatedRequest, source: SourceView) -> Self {
         let kind = SourceKind::ALL.into_iter().find(|kind| kind.name() == source.kind).unwrap_or(SourceKind::Scim);
-        let preset_settings = PRESETS.iter().rfind(|preset| preset.kind == kind).map_or(&[][..], |preset| preset.prompts);
+        let preset_settings =
+            PRESETS.iter().rfind(|preset| preset.kind == kind).map_or(&[][..], |preset| preset.prompts);
         // A rejected form keeps the revision on which it was based.
         let revision = visitor.form().get(REVISION).map_or_else(|| source.revision.to_string(), str::to_owned);
         Self {
@@ -109,9 +110,15 @@ impl SourceFormView {
         }
     }
 
-    async fn render(self, visitor: &AuthenticatedRequest, form_errors: SourceFormErrors) -> Result<Response, PageError> {
+    async fn render(
+        self,
+        visitor: &AuthenticatedRequest,
+        form_errors: SourceFormErrors,
+    ) -> Result<Response, PageError> {
         let shell = visitor.read(|view| {
-            visitor.authorize_read(view, Permission::Administer).and_then(|_| visitor.shell(view, MenuSection::IdentitySources))
+            visitor
+                .authorize_read(view, Permission::Administer)
+                .and_then(|_| visitor.shell(view, MenuSection::IdentitySources))
         });
         let (shell, lang, empty) = (shell.await?, visitor.lang(), Form::default());
         let form = if visitor.form().has("by") { visitor.form() } else { &empty };
@@ -137,10 +144,17 @@ impl SourceFormView {
                 && (self.is_new || setting.value_type != setting::SettingType::Secret);
             FormInput { required, ..self.initial.input(lang, setting, form) }
         };
-        let inputs = self.is_new.then(|| id.with_submitted(form)).into_iter().chain(self.asks.iter().map(primary_input)).collect();
+        let inputs = self
+            .is_new
+            .then(|| id.with_submitted(form))
+            .into_iter()
+            .chain(self.asks.iter().map(primary_input))
+            .collect();
         let fold = |key: &str| {
-            let folded =
-                self.initial.settings().filter(|setting| fields::section_key(setting) == key && !self.asks.contains(setting));
+            let folded = self
+                .initial
+                .settings()
+                .filter(|setting| fields::section_key(setting) == key && !self.asks.contains(setting));
             (lang.text(key), folded.map(|setting| self.initial.input(lang, setting, form)).collect::<Vec<_>>())
         };
         let failed = form_errors.refusal.is_some() || !form_errors.faults.is_empty();
@@ -154,19 +168,28 @@ impl SourceFormView {
                 .into_iter()
                 .filter(|fold| !fold.1.is_empty())
                 .collect(),
-            untested: FormInput { typed: InputKind::Checkbox, ..FormInput::single_line(UNTESTED, lang.text("idm-untested"), "off") },
+            untested: FormInput {
+                typed: InputKind::Checkbox,
+                ..FormInput::single_line(UNTESTED, lang.text("idm-untested"), "off")
+            },
             sheet: self,
             said: form_errors,
         };
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
 
-    async fn save(self, visitor: &AuthenticatedRequest, id: &SourceId, change: &SourceChange) -> Result<Response, PageError> {
+    async fn save(
+        self,
+        visitor: &AuthenticatedRequest,
+        id: &SourceId,
+        change: &SourceChange,
+    ) -> Result<Response, PageError> {
         let (lang, source_key) = (visitor.lang(), (visitor.realm(), id));
         let mut result = Ok(());
         if !visitor.form().has(UNTESTED) {
-            result =
-                connection_test::run_before_saving(&request_context(visitor), source_key, change).await.map_err(|error| visitor.page.store_error(error))?;
+            result = connection_test::run_before_saving(&request_context(visitor), source_key, change)
+                .await
+                .map_err(|error| visitor.page.store_error(error))?;
         }
         if result.is_ok() {
             result = visitor
@@ -174,18 +197,30 @@ impl SourceFormView {
                 .await?
                 .map_err(ConnectionTestError::from);
         }
-        let general_error = |key, detail| SourceFormErrors { refusal: Some((lang.text(key), detail)), faults: FormErrors::empty() };
-        let field_error = |field: String, message| SourceFormErrors { refusal: None, faults: FormErrors::single(field, message) };
+        let general_error =
+            |key, detail| SourceFormErrors { refusal: Some((lang.text(key), detail)), faults: FormErrors::empty() };
+        let field_error =
+            |field: String, message| SourceFormErrors { refusal: None, faults: FormErrors::single(field, message) };
         let form_errors = match result {
-            Ok(()) => return visitor.redirect_with_outcome(&href(id.as_str()), FlashMessage::success(lang.text("idm-saved"))).await,
-            Err(ConnectionTestError::InvalidSettings(SourceChangeError::AlreadyExists)) => field_error(ID.to_owned(), lang.text("idm-id-taken")),
-            Err(ConnectionTestError::InvalidSettings(SourceChangeError::RevisionMismatch)) => general_error("idm-changed", String::new()),
+            Ok(()) => {
+                return visitor
+                    .redirect_with_outcome(&href(id.as_str()), FlashMessage::success(lang.text("idm-saved")))
+                    .await;
+            }
+            Err(ConnectionTestError::InvalidSettings(SourceChangeError::AlreadyExists)) => {
+                field_error(ID.to_owned(), lang.text("idm-id-taken"))
+            }
+            Err(ConnectionTestError::InvalidSettings(SourceChangeError::RevisionMismatch)) => {
+                general_error("idm-changed", String::new())
+            }
             Err(ConnectionTestError::InvalidSettings(SourceChangeError::InvalidSetting(invalid))) => {
-                let field =
-                    SETTINGS.iter().find(|setting| setting.name == invalid.setting).map(|setting| fields::field_name(setting));
+                let field = SETTINGS
+                    .iter()
+                    .find(|setting| setting.name == invalid.setting)
+                    .map(|setting| fields::field_name(setting));
                 field_error(
                     field.unwrap_or_default(),
-                    format!("{}: {}", fields::label(lang, "idm-set-", invalid.setting), invalid.reason),
+                    format!("{}: {}", fields::setting_text(lang, "idm-set-", invalid.setting), invalid.reason),
                 )
             }
             Err(ConnectionTestError::Failed(reason)) => general_error("idm-test-failed", reason),
@@ -201,34 +236,52 @@ pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Respo
     if let Some(form_view) = SourceFormView::from_preset(&visitor, visitor.query_param(PRESET)) {
         return form_view.render(&visitor, SourceFormErrors::default()).await;
     }
-    let shell = visitor
-        .read(|view| visitor.authorize_read(view, Permission::Administer).and_then(|_| visitor.shell(view, MenuSection::IdentitySources)));
-    let presets_for =
-        |source_kind: SourceKind| (kind_label(visitor.lang(), source_kind.name()), PRESETS.iter().filter(|preset| preset.kind == source_kind).collect());
-    Ok(page::render_console(StatusCode::OK, &SourcePresetsPage { shell: shell.await?, kinds: SourceKind::ALL.map(presets_for).into() }))
+    let shell = visitor.read(|view| {
+        visitor
+            .authorize_read(view, Permission::Administer)
+            .and_then(|_| visitor.shell(view, MenuSection::IdentitySources))
+    });
+    let presets_for = |source_kind: SourceKind| {
+        (
+            kind_label(visitor.lang(), source_kind.name()),
+            PRESETS.iter().filter(|preset| preset.kind == source_kind).collect(),
+        )
+    };
+    Ok(page::render_console(
+        StatusCode::OK,
+        &SourcePresetsPage { shell: shell.await?, kinds: SourceKind::ALL.map(presets_for).into() },
+    ))
 }
 
 pub(super) async fn create(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
     let (form, preset) = (visitor.form(), visitor.form().get(PRESET).unwrap_or_default());
-    let form_view = SourceFormView::from_preset(&visitor, preset).ok_or_else(|| visitor.page.fail(PageErrorKind::Stale))?;
+    let form_view =
+        SourceFormView::from_preset(&visitor, preset).ok_or_else(|| visitor.page.fail(PageErrorKind::Stale))?;
     if visitor.is_redisplay() {
         return form_view.render(&visitor, SourceFormErrors::default()).await;
     }
     let Ok(id) = SourceId::parse(&trim(form.get(ID).unwrap_or_default()).to_ascii_lowercase()) else {
         return form_view
-            .render(&visitor, SourceFormErrors { refusal: None, faults: FormErrors::single(ID, visitor.lang().text("idm-id-wrong")) })
+            .render(
+                &visitor,
+                SourceFormErrors { refusal: None, faults: FormErrors::single(ID, visitor.lang().text("idm-id-wrong")) },
+            )
             .await;
     };
-    let change = SourceChange { preset: Some(preset.to_owned()), values: form_view.initial.changes(form), if_revision: None };
     let change =
-        with_generated_key(&request_context(&visitor), visitor.realm(), change).await.map_err(|error| visitor.page.store_error(error))?;
+        SourceChange { preset: Some(preset.to_owned()), values: form_view.initial.changes(form), if_revision: None };
+    let change = with_generated_key(&request_context(&visitor), visitor.realm(), change)
+        .await
+        .map_err(|error| visitor.page.store_error(error))?;
     form_view.save(&visitor, &id, &change).await
 }
 
 pub(super) async fn show_edit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    SourceFormView::from_source(&visitor, load_source(&visitor).await?.1).render(&visitor, SourceFormErrors::default()).await
+    SourceFormView::from_source(&visitor, load_source(&visitor).await?.1)
+        .render(&visitor, SourceFormErrors::default())
+        .await
 }
 
 pub(super) async fn update(services: Services, call: UploadCall) -> Result<Response, PageError> {
@@ -239,6 +292,7 @@ pub(super) async fn update(services: Services, call: UploadCall) -> Result<Respo
         return form_view.render(&visitor, SourceFormErrors::default()).await;
     }
     let base_revision = Revision(form.get(REVISION).and_then(|text| text.parse().ok()).unwrap_or_default());
-    let change = SourceChange { preset: None, values: form_view.initial.changes(form), if_revision: Some(base_revision) };
+    let change =
+        SourceChange { preset: None, values: form_view.initial.changes(form), if_revision: Some(base_revision) };
     form_view.save(&visitor, &id, &change).await
 }

@@ -7,13 +7,13 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Permission;
 use woad_identity_sources::SourceView;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::{href, kind_label, format_warnings};
+use super::{format_warnings, href, kind_label};
 
 struct SourceRow {
     href: String,

@@ -13,11 +13,11 @@ use woad_connectors::SourceRequestContext;
 use woad_http::page::PageErrorKind;
 use woad_http::{Route, Services};
 use woad_identity::SourceId;
-use woad_identity_sources::{SourceWarning, SourceView};
-use woad_ui::error::PageError;
-use woad_ui::time_format;
-use woad_ui::i18n::Lang;
+use woad_identity_sources::{SourceView, SourceWarning};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::i18n::Lang;
+use woad_ui::time_format;
 
 const LIST_PATH: &str = "/identity-managers";
 
@@ -63,7 +63,10 @@ async fn load_source(visitor: &AuthenticatedRequest) -> Result<(SourceId, Source
 }
 
 fn request_context(visitor: &AuthenticatedRequest) -> SourceRequestContext<'_> {
-    SourceRequestContext { caller: visitor.caller.clone(), ..SourceRequestContext::anonymous(&visitor.page.services, &visitor.page.call.context) }
+    SourceRequestContext {
+        caller: visitor.caller.clone(),
+        ..SourceRequestContext::anonymous(&visitor.page.services, &visitor.page.call.context)
+    }
 }
 
 /// Returns the display name of a kind of identity source.

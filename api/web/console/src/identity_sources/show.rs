@@ -8,15 +8,15 @@ use woad_http::page::PageCall;
 use woad_identity::access::Permission;
 use woad_identity::identity_source::{MetadataFeed, SyncReport};
 use woad_identity_sources::setting::{self, SourceSetting};
-use woad_identity_sources::{ScimKeyView, MappingPreview, AccountSnapshot, SourceView};
-use woad_ui::error::PageError;
-use woad_ui::menu::MenuSection;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
+use woad_identity_sources::{AccountSnapshot, MappingPreview, ScimKeyView, SourceView};
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{time_format, page};
+use woad_ui::error::PageError;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::{page, time_format};
 
-use super::{fields, href, kind_label, load_source, format_warnings};
+use super::{fields, format_warnings, href, kind_label, load_source};
 
 /// The output of an action, which is shown only in its response.
 #[derive(Default)]
@@ -62,7 +62,10 @@ fn summarise_metadata_load(lang: Lang, report: &SyncReport, feeds: &[MetadataFee
     let counts =
         counts.into_iter().filter(|(_, count)| *count != 0).map(|(key, count)| (lang.text(key), number(count)));
     let ends = feeds.iter().filter(|feed| feed.valid_until_ms != 0).map(|feed| {
-        (feed.url.clone(), lang.with("idm-feed-until", "time", time_format::format_date_time(lang, feed.valid_until_ms).words))
+        (
+            feed.url.clone(),
+            lang.with("idm-feed-until", "time", time_format::format_date_time(lang, feed.valid_until_ms).words),
+        )
     });
     let key = if report.dry_run { "idm-last-dry-run" } else { "idm-last-change" };
     (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).words), counts.chain(ends).collect())
@@ -80,14 +83,17 @@ fn summarise_sync(lang: Lang, report: &SyncReport) -> (String, Vec<(String, Stri
         ("idm-count-waiting", report.waiting),
     ];
     let counts = counts.into_iter().filter(|(key, count)| *count != 0 || *key == "idm-count-read");
-    let counts = counts.map(|(key, count)| (lang.text(key), lang.format_number(usize::try_from(count).unwrap_or(usize::MAX))));
+    let counts =
+        counts.map(|(key, count)| (lang.text(key), lang.format_number(usize::try_from(count).unwrap_or(usize::MAX))));
     (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).words), counts.collect())
 }
 
 fn describe_key(lang: Lang, key: &ScimKeyView) -> (String, String) {
     let days = [("idm-key-made", key.created_ms), ("idm-key-used", key.used_ms), ("idm-key-until", key.ends_ms)];
-    let days =
-        days.into_iter().filter(|(_, ms)| *ms != 0).map(|(key, ms)| lang.with(key, "day", time_format::format_date(lang, ms).words));
+    let days = days
+        .into_iter()
+        .filter(|(_, ms)| *ms != 0)
+        .map(|(key, ms)| lang.with(key, "day", time_format::format_date(lang, ms).words));
     (key.id.clone(), days.collect::<Vec<_>>().join(" · "))
 }
 
@@ -115,12 +121,18 @@ fn account_comparison(lang: Lang, preview: &MappingPreview) -> Vec<[String; 3]> 
     rows.map(|(key, (before, after))| [lang.text(key), before, after]).collect()
 }
 
-pub(super) async fn render(visitor: &AuthenticatedRequest, source: SourceView, output: ActionOutput) -> Result<Response, PageError> {
-    let read =
-        visitor.read(|view| Ok((visitor.shell(view, MenuSection::IdentitySources)?, visitor.has_permission(view, Permission::Administer)?)));
+pub(super) async fn render(
+    visitor: &AuthenticatedRequest,
+    source: SourceView,
+    output: ActionOutput,
+) -> Result<Response, PageError> {
+    let read = visitor.read(|view| {
+        Ok((visitor.shell(view, MenuSection::IdentitySources)?, visitor.has_permission(view, Permission::Administer)?))
+    });
     let ((shell, can_manage), lang) = (read.await?, visitor.lang());
-    let fact =
-        |item: &SourceSetting| Some((fields::label(lang, "idm-set-", item.name), source.settings.get(item.name)?.clone()));
+    let fact = |item: &SourceSetting| {
+        Some((fields::setting_text(lang, "idm-set-", item.name), source.settings.get(item.name)?.clone()))
+    };
     let facts = [
         setting::SERVERS,
         setting::BASE,
@@ -149,7 +161,11 @@ pub(super) async fn render(visitor: &AuthenticatedRequest, source: SourceView, o
         facts: own.chain(facts.into_iter().filter_map(fact)).filter(|(_, value)| !value.is_empty()).collect(),
         last: source.sync.as_ref().and_then(|sync| {
             let report = sync.last.as_ref()?;
-            Some(if source.metadata_url.is_some() { summarise_metadata_load(lang, report, &sync.feeds) } else { summarise_sync(lang, report) })
+            Some(if source.metadata_url.is_some() {
+                summarise_metadata_load(lang, report, &sync.feeds)
+            } else {
+                summarise_sync(lang, report)
+            })
         }),
         keys: source.keys.iter().map(|item| describe_key(lang, item)).collect(),
         account: output.preview.iter().flatten().flat_map(|preview| account_comparison(lang, preview)).collect(),

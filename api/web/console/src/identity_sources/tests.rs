@@ -4,14 +4,14 @@ use woad_identity_sources::setting::{PRESETS, SETTINGS};
 use woad_ui::i18n::Lang;
 
 use super::fields;
-use crate::testing::{PageExt, ConsoleFixture};
+use crate::testing::{ConsoleFixture, PageExt};
 
 const NEW_PATH: &str = "/identity-managers/new";
 
 #[test]
 fn every_setting_has_a_label() {
     for setting in SETTINGS {
-        assert_ne!(fields::label(Lang::De, "idm-set-", setting.name), setting.name);
+        assert_ne!(fields::setting_text(Lang::De, "idm-set-", setting.name), setting.name);
     }
 }
 
@@ -24,7 +24,12 @@ async fn every_preset_has_a_submittable_form() {
         let path = format!("{NEW_PATH}?preset={}", preset.id);
         assert!(kinds.contains_text(&path));
         let response = ada.submit_form_to(&path, &ada.get(&path).await, NEW_PATH, &[("id", "not an id")]).await;
-        assert!(response.status == 400 && response.contains_text("lower-case letters"), "{}: {}", preset.id, response.text);
+        assert!(
+            response.status == 400 && response.contains_text("lower-case letters"),
+            "{}: {}",
+            preset.id,
+            response.text
+        );
     }
 }
 
@@ -52,7 +57,8 @@ async fn failing_settings_are_saved_only_on_request_and_secrets_are_not_echoed()
     );
     assert_eq!(ada.get("/identity-managers/google").await.status, 404);
 
-    let saved = ada.submit_form_to(NEW_PATH, &error, NEW_PATH, &[fields.as_slice(), &[("untested", "true")]].concat()).await;
+    let saved =
+        ada.submit_form_to(NEW_PATH, &error, NEW_PATH, &[fields.as_slice(), &[("untested", "true")]].concat()).await;
     assert!(saved.location().starts_with("/identity-managers/google?"), "{}", saved.text);
     assert!(ada.get("/identity-managers/google").await.contains_text("/login/with/google/back"));
     let form = ada.get("/identity-managers/google/change").await;
@@ -64,11 +70,15 @@ async fn failing_settings_are_saved_only_on_request_and_secrets_are_not_echoed()
 async fn missing_scim_key_is_flagged_on_dashboard_and_new_key_is_shown_once() {
     let fixture = ConsoleFixture::new();
     let (ada, path, at) = (fixture.browser("ada"), format!("{NEW_PATH}?preset=scim"), "/identity-managers/hr");
-    ada.submit_form_to(&path, &ada.get(&path).await, NEW_PATH, &[("id", "hr"), ("enabled", "true"), ("scim", "true")]).await;
+    ada.submit_form_to(&path, &ada.get(&path).await, NEW_PATH, &[("id", "hr"), ("enabled", "true"), ("scim", "true")])
+        .await;
     assert!(ada.get("/overview").await.contains_text("has no SCIM key"));
     let csrf = ada.get(at).await.field_value("csrf");
     assert!(ada.post(at, &[("csrf", &csrf), ("act", "add-key")]).await.contains_text("id=\"scim-key\""));
-    assert!(!ada.get(at).await.contains_text("id=\"scim-key\"") && !ada.get("/overview").await.contains_text("has no SCIM key"));
+    assert!(
+        !ada.get(at).await.contains_text("id=\"scim-key\"")
+            && !ada.get("/overview").await.contains_text("has no SCIM key")
+    );
 
     assert!(ada.post(at, &[("csrf", &csrf), ("act", "delete")]).await.contains_text("Delete hr?"));
     ada.post(at, &[("csrf", &csrf), ("act", "delete"), ("sure", "hr")]).await;

@@ -8,20 +8,20 @@ use serde_json::Value;
 use woad_http::page::PageCall;
 use woad_http::{RegistrationOutcome, Services};
 use woad_identity::client::ClientSecret;
-use woad_identity::client::registration::{self, NewCredentials, ClientMetadata, RegisteredClient, RegistrationError};
+use woad_identity::client::registration::{self, ClientMetadata, NewCredentials, RegisteredClient, RegistrationError};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
 use woad_identity::{ClientId, UserId, realm};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::message_with_text;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::page;
 use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 
-use super::{csrf_token, href, find_own_client, to_page_error, no_write};
-use crate::client_form::{ClientCredentialsPage, FORM, NAME, ClientFormInputs, to_form_errors, parse_client_fields};
+use super::{csrf_token, find_own_client, href, no_write, to_page_error};
+use crate::client_form::{ClientCredentialsPage, ClientFormInputs, FORM, NAME, parse_client_fields, to_form_errors};
 
 pub(super) const PATH: &str = "/account/applications/new";
 /// The form field that makes a form create only one client, however often it is submitted.
@@ -71,7 +71,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let idempotency_key = visitor.form().get(IDEMPOTENCY_KEY).and_then(TokenHash::from_presented);
-    let Some(idempotency_key) = idempotency_key.filter(|_| !visitor.is_redisplay()) else { return render(&visitor, FormErrors::empty()).await };
+    let Some(idempotency_key) = idempotency_key.filter(|_| !visitor.is_redisplay()) else {
+        return render(&visitor, FormErrors::empty()).await;
+    };
     let id = derive_client_id(&idempotency_key, visitor.user_id());
     let fields = parse_client_fields(visitor.form());
     if fields.get("client_name").is_none_or(|name| name == "") {
@@ -88,7 +90,11 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             metrics.record_registration(RegistrationOutcome::Registered);
             render_credentials(&visitor, &id, &registered, fresh.secret).await
         }
-        RegisterOutcome::AlreadyCreated => visitor.redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-made-before"))).await,
+        RegisterOutcome::AlreadyCreated => {
+            visitor
+                .redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-made-before")))
+                .await
+        }
         RegisterOutcome::Rejected(error) => {
             metrics.record_registration(RegistrationOutcome::Rejected);
             let errors = match &error {

@@ -9,20 +9,24 @@ use woad_identity::access::Permission;
 use woad_identity::client::Clients;
 use woad_identity::client::registration::{self, ManagementRequest, RegistrationError};
 use woad_identity::consent::ClientUserCount;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::html::{message_with_text, plain};
 use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::{PATH, href, find_own_client, path_client_id, to_page_error};
+use super::{PATH, find_own_client, href, path_client_id, to_page_error};
 
 /// A client, with the number of its users.
 type ClientWithUserCount = (StoredRecord<Clients>, ClientUserCount);
 
-fn load_usage(visitor: &AuthenticatedRequest, view: &View<'_>, id: &ClientId) -> Result<Result<ClientWithUserCount, RegistrationError>, AbortError> {
+fn load_usage(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    id: &ClientId,
+) -> Result<Result<ClientWithUserCount, RegistrationError>, AbortError> {
     Ok(match find_own_client(visitor, view, id)? {
         Ok(client) => Ok((client, visitor.authorize_read(view, Permission::OwnClients)?.count_client_users(id)?)),
         Err(error) => Err(error),
@@ -36,7 +40,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(usage) => usage,
         // On a repeated submission the client is already gone, which counts as success.
         Err(RegistrationError::NotOwner) => {
-            return visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("own-applications-gone"))).await;
+            return visitor
+                .redirect_with_outcome(PATH, FlashMessage::success(lang.text("own-applications-gone")))
+                .await;
         }
         Err(error) => return Err(to_page_error(&visitor, &error)),
     };
@@ -61,5 +67,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let managed = ManagementRequest { id: &id, token: None };
     let removed = visitor.transact(|tx| registration::remove(tx, visitor.realm(), managed, &visitor.caller)).await?;
     removed.map_err(|error| to_page_error(&visitor, &error))?;
-    visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.with("own-applications-deleted", "name", name))).await
+    visitor
+        .redirect_with_outcome(PATH, FlashMessage::success(lang.with("own-applications-deleted", "name", name)))
+        .await
 }

@@ -6,22 +6,22 @@ use http::StatusCode;
 use raft_store_core::StoredRecord;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::client::registration::{self, NewCredentials, ManagementRequest, RegistrationError};
+use woad_identity::client::registration::{self, ManagementRequest, NewCredentials, RegistrationError};
 use woad_identity::client::{ClientSecret, Clients};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::realm;
 use woad_identity::scope::ScopeList;
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::layout::PageLayout;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, client_summary, page};
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::{client_summary, page, urls};
 
 use super::metadata::MetadataChanges;
-use super::{csrf_token, href, find_own_client, path_client_id, to_page_error, no_write};
-use crate::client_form::{FORM, NAME, ClientFormInputs, to_form_errors};
+use super::{csrf_token, find_own_client, href, no_write, path_client_id, to_page_error};
+use crate::client_form::{ClientFormInputs, FORM, NAME, to_form_errors};
 
 #[derive(Template)]
 #[template(path = "own_application.html")]
@@ -105,7 +105,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render(&visitor, &client, Vec::new(), FormErrors::empty()).await;
     }
     if visitor.form().get(&format!("was-{NAME}")).is_some() && !visitor.form().has(NAME) {
-        return render(&visitor, &client, Vec::new(), FormErrors::single(NAME, lang.text("client-form-wrong-name"))).await;
+        return render(&visitor, &client, Vec::new(), FormErrors::single(NAME, lang.text("client-form-wrong-name")))
+            .await;
     }
     // Neither credential is issued to a client that already has what it needs.
     let secret = ClientSecret::from_random(&visitor.page.random()?);
@@ -133,7 +134,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }))
     });
     match saved.await? {
-        SaveOutcome::Unchanged => visitor.redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-saved"))).await,
+        SaveOutcome::Unchanged => {
+            visitor.redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-saved"))).await
+        }
         SaveOutcome::Updated(changes, dropped_scopes) => {
             let mut outcome = FlashMessage::success(lang.text("own-applications-saved"));
             if !dropped_scopes.is_empty() {

@@ -8,7 +8,7 @@ use woad_identity::client::{Client, to_object};
 use woad_identity::realm::Realm;
 use woad_ui::field_change::FieldChange;
 
-use crate::client_form::{REDIRECT_URIS, CONTACTS, HOME_PAGE, NAME, SCOPE, parse_urls, non_empty_lines};
+use crate::client_form::{CONTACTS, HOME_PAGE, NAME, REDIRECT_URIS, SCOPE, non_empty_lines, parse_urls};
 
 /// The maximum size of the undo fields, which are carried in a URL.
 const MAX_UNDO_BYTES: usize = 1024;
@@ -26,7 +26,8 @@ pub(super) struct MetadataChanges {
 /// Returns the client's current registration metadata.
 fn current_metadata(id: &ClientId, client: &Client, realm: &Realm) -> Result<ClientMetadata, AbortError> {
     let corrupt = |_| AbortError::corrupt("client");
-    let metadata: ClientMetadata = serde_json::to_value(to_object(id, client)?).and_then(serde_json::from_value).map_err(corrupt)?;
+    let metadata: ClientMetadata =
+        serde_json::to_value(to_object(id, client)?).and_then(serde_json::from_value).map_err(corrupt)?;
     Ok(ClientMetadata {
         // Omitting the method keeps it unchanged. It may be one that only an operator can choose.
         token_endpoint_auth_method: None,
@@ -37,7 +38,8 @@ fn current_metadata(id: &ClientId, client: &Client, realm: &Realm) -> Result<Cli
 
 impl MetadataChanges {
     pub(super) fn from_form(form: &Form, id: &ClientId, client: &Client, realm: &Realm) -> Result<Self, AbortError> {
-        let mut changes = Self { metadata: current_metadata(id, client, realm)?, conflicts: Vec::new(), undo: Vec::new() };
+        let mut changes =
+            Self { metadata: current_metadata(id, client, realm)?, conflicts: Vec::new(), undo: Vec::new() };
         let fields = [
             (NAME, client.client_name.clone()),
             (REDIRECT_URIS, client.redirect_uris.join("\n")),
@@ -72,6 +74,7 @@ impl MetadataChanges {
     /// Returns the undo fields, if they are short enough for a URL.
     pub(super) fn undo_fields(&self) -> Option<Vec<(&str, &str)>> {
         let length: usize = self.undo.iter().map(|(name, value)| name.len() + value.len()).sum();
-        (length <= MAX_UNDO_BYTES).then(|| self.undo.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect())
+        (length <= MAX_UNDO_BYTES)
+            .then(|| self.undo.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect())
     }
 }

@@ -2,11 +2,11 @@
 
 mod create;
 mod delete;
-mod metadata;
 mod edit;
+mod metadata;
+mod revoke_consent;
 mod rotate_secret;
 mod show;
-mod revoke_consent;
 
 #[cfg(test)]
 mod tests;
@@ -17,10 +17,10 @@ use woad_http::{Route, Services};
 use woad_identity::ClientId;
 use woad_identity::client::Clients;
 use woad_identity::client::registration::{self, ManagementRequest, RegistrationError};
-use woad_ui::urls;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::urls;
 
 /// The page from which all other pages of this section are reached.
 const PATH: &str = "/account/applications";

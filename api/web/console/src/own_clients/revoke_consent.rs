@@ -5,14 +5,14 @@ use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::access::Permission;
 use woad_identity::{ClientId, consent};
-use woad_ui::client_summary;
-use woad_ui::error::PageError;
-use woad_ui::html::{message_with_text, message_with_two_texts};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::layout::organisation_name;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::client_summary;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::html::{message_with_text, message_with_two_texts};
+use woad_ui::layout::organisation_name;
+use woad_ui::menu::MenuSection;
 
 use super::PATH;
 
@@ -27,7 +27,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     });
     // On a repeated submission the access is already revoked, which counts as success.
     let Some(access) = access.await? else {
-        return visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("own-applications-withdrawn-all"))).await;
+        return visitor
+            .redirect_with_outcome(PATH, FlashMessage::success(lang.text("own-applications-withdrawn-all")))
+            .await;
     };
     let name = client_summary::display_name(&access.client);
     let confirmation = access.since_ms.to_string();
@@ -51,6 +53,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         };
         return visitor.render_confirmation(MenuSection::OwnApplications, prompt).await;
     }
-    let _already_gone = visitor.transact(|tx| consent::revoke(tx, visitor.realm(), user_id, &id, &visitor.caller)).await?;
-    visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.with("own-applications-withdrawn", "name", name))).await
+    let _already_gone =
+        visitor.transact(|tx| consent::revoke(tx, visitor.realm(), user_id, &id, &visitor.caller)).await?;
+    visitor
+        .redirect_with_outcome(PATH, FlashMessage::success(lang.with("own-applications-withdrawn", "name", name)))
+        .await
 }

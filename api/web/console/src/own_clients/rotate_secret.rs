@@ -6,15 +6,15 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::client::registration::{RegistrationError, renew_secret};
 use woad_identity::client::{Client, ClientSecret};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::html::message_with_text;
-use woad_ui::menu::MenuSection;
-use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::menu::MenuSection;
 use woad_ui::{client_summary, page};
 
-use super::{href, find_own_client, path_client_id, to_page_error, no_write};
+use super::{find_own_client, href, no_write, path_client_id, to_page_error};
 use crate::client_form::ClientCredentialsPage;
 
 /// Returns the value that the user confirms: the creation time of the current secret. Reloading the result page
@@ -55,7 +55,10 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
 
 async fn confirm(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
     let (lang, id) = (visitor.lang(), path_client_id(visitor)?);
-    let client = visitor.read(|view| find_own_client(visitor, view, &id)).await?.map_err(|error| to_page_error(visitor, &error))?;
+    let client = visitor
+        .read(|view| find_own_client(visitor, view, &id))
+        .await?
+        .map_err(|error| to_page_error(visitor, &error))?;
     let name = client_summary::display_name(&client);
     let prompt = ConfirmationPrompt {
         title: lang.with("own-applications-secret-title", "name", name),

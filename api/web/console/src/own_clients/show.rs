@@ -9,15 +9,15 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::consent::ClientAccess;
-use woad_identity::realm::{Realm, ClientRegistrationPolicy};
+use woad_identity::realm::{ClientRegistrationPolicy, Realm};
 use woad_ui::access_summary::AccessSummary;
-use woad_ui::error::PageError;
-use woad_ui::menu::MenuSection;
-use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::scopes::CustomScopeDescriptions;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::scopes::CustomScopeDescriptions;
+use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::{client_summary, page};
 
 use super::{create, csrf_token, href};
@@ -60,7 +60,13 @@ struct OwnClientRow {
 }
 
 impl AuthorizedClientRow {
-    fn from_access(view: &View<'_>, lang: Lang, own: &CustomScopeDescriptions, realm: &Realm, access: &ClientAccess) -> Result<Self, AbortError> {
+    fn from_access(
+        view: &View<'_>,
+        lang: Lang,
+        own: &CustomScopeDescriptions,
+        realm: &Realm,
+        access: &ClientAccess,
+    ) -> Result<Self, AbortError> {
         let name = client_summary::display_name(&access.client).to_owned();
         let note = if access.client.row.approved_for_everybody {
             Some("own-applications-vouched")
@@ -85,12 +91,17 @@ impl AuthorizedClientRow {
     }
 }
 
-fn list_own_clients(visitor: &AuthenticatedRequest, reader: ReadAccess<'_, View<'_>>) -> Result<Vec<OwnClientRow>, AbortError> {
+fn list_own_clients(
+    visitor: &AuthenticatedRequest,
+    reader: ReadAccess<'_, View<'_>>,
+) -> Result<Vec<OwnClientRow>, AbortError> {
     let mut all = Vec::new();
     for id in reader.owned_clients(visitor.user_id())? {
         let Some(client) = reader.client(&id)? else { continue };
         let ends_ms = reader.registration(&id)?.map_or(0, |registration| registration.ends_ms);
-        let ends = || visitor.lang().with("own-applications-ends", "day", time_format::format_date(visitor.lang(), ends_ms).words);
+        let ends = || {
+            visitor.lang().with("own-applications-ends", "day", time_format::format_date(visitor.lang(), ends_ms).words)
+        };
         all.push(OwnClientRow {
             name: client_summary::display_name(&client).to_owned(),
             href: client.row.active.then(|| href(&id)),
@@ -106,8 +117,12 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
     let template = visitor.read(|view| {
         let reader = visitor.authorize_read(view, Permission::ManageSessions(visitor.user_id()))?;
-        let (accesses, scope_descriptions) = (reader.client_access(visitor.user_id())?, CustomScopeDescriptions::load(view, &realm.key)?);
-        let allowed = accesses.clients.iter().map(|access| AuthorizedClientRow::from_access(view, lang, &scope_descriptions, &realm.row, access));
+        let (accesses, scope_descriptions) =
+            (reader.client_access(visitor.user_id())?, CustomScopeDescriptions::load(view, &realm.key)?);
+        let allowed = accesses
+            .clients
+            .iter()
+            .map(|access| AuthorizedClientRow::from_access(view, lang, &scope_descriptions, &realm.row, access));
         let allowed = allowed.collect::<Result<Vec<_>, _>>()?;
         let shell = visitor.shell(view, MenuSection::OwnApplications)?;
         Ok(OwnClientListPage {

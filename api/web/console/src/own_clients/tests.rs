@@ -5,7 +5,7 @@ use woad_identity::{ClientId, UserId};
 
 use super::PATH;
 use super::create::PATH as NEW;
-use crate::testing::{TestResponse, BEN, Browser, MIRA, PageExt, ConsoleFixture};
+use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse};
 
 const SKY: [(&str, &str); 3] = [("name", "Sky viewer"), ("kind", "web"), ("lines-back", "https://sky.example/cb")];
 
@@ -30,7 +30,9 @@ async fn form_creates_one_client_and_shows_its_secret_once() {
     let mira = fixture.browser("mira");
     let form = mira.get(NEW).await;
     let created = mira.submit_form_to(NEW, &form, NEW, &SKY).await;
-    assert!(created.contains_text("Sky viewer is ready") && shown_secret(&created).is_some_and(|secret| secret.len() > 40));
+    assert!(
+        created.contains_text("Sky viewer is ready") && shown_secret(&created).is_some_and(|secret| secret.len() > 40)
+    );
     // Going back and submitting the form again creates no second client.
     let again = mira.submit_form_to(NEW, &form, NEW, &SKY).await;
     let page = mira.get(again.location()).await;
@@ -50,7 +52,8 @@ async fn form_creates_one_client_and_shows_its_secret_once() {
 async fn invalid_redirect_uri_is_reported_at_its_field() {
     let fixture = ConsoleFixture::new();
     let mira = fixture.browser("mira");
-    let rejected = mira.open_and_submit(NEW, &[("name", "Sky"), ("kind", "web"), ("lines-back", "http://sky.example/cb")]).await;
+    let rejected =
+        mira.open_and_submit(NEW, &[("name", "Sky"), ("kind", "web"), ("lines-back", "http://sky.example/cb")]).await;
     assert_eq!(rejected.status, 400);
     assert!(rejected.contains_text("People can't be sent to “http://sky.example/cb”"));
     assert_eq!(rejected.field_value("name"), "Sky");
@@ -73,7 +76,10 @@ async fn form_input_is_restored_for_the_user_who_typed_it() {
     assert_eq!((back.status, back.field_value("name")), (200, "Sky viewer".to_owned()));
     assert!(back.contains_text("https://sky.example/cb"));
     assert_eq!(fixture.browser("ben").submit_form_to(NEW, &kept, NEW, &[]).await.field_value("name"), "");
-    assert!(owned_clients(&fixture, MIRA).is_empty() && owned_clients(&fixture, BEN).is_empty(), "nothing is saved yet");
+    assert!(
+        owned_clients(&fixture, MIRA).is_empty() && owned_clients(&fixture, BEN).is_empty(),
+        "nothing is saved yet"
+    );
 }
 
 /// Guards against one saved form reverting another.

@@ -4,10 +4,10 @@ use raft_store_core::{AbortError, Tx, View};
 use woad_authorization::AuthorizationResult;
 use woad_identity::DomainError;
 use woad_identity::step::{self, OperationError};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 /// Runs a read, separating domain errors from storage failures.
 pub(crate) async fn query<T: Send>(
@@ -56,5 +56,8 @@ pub(crate) fn error_message(lang: Lang, error: &DomainError) -> String {
 
 /// Converts the result of a button's action to an outcome message.
 pub(crate) fn to_outcome(lang: Lang, result: Result<(), DomainError>) -> FlashMessage {
-    result.map_or_else(|error| FlashMessage::failure(error_message(lang, &error)), |()| FlashMessage::success(lang.text("panel-done")))
+    result.map_or_else(
+        |error| FlashMessage::failure(error_message(lang, &error)),
+        |()| FlashMessage::success(lang.text("panel-done")),
+    )
 }

@@ -8,20 +8,20 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use woad_identity::text::trim;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
-use woad_ui::input::{FormInput, InputKind};
-use woad_ui::menu::MenuSection;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::layout::PageLayout;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
 use woad_ui::{expiry_date, page};
 
-pub(crate) use domain::{transact, query, to_outcome, error_message};
-pub(crate) use parts::{ActionButton, TableCell, PanelForm, Part, build_table};
-pub(crate) use report::{cell_text, complete_report, run_report, render_table};
+pub(crate) use domain::{error_message, query, to_outcome, transact};
+pub(crate) use parts::{ActionButton, PanelForm, Part, TableCell, build_table};
+pub(crate) use report::{cell_text, complete_report, render_table, run_report};
 
 /// The form field that identifies which of a page's forms was submitted.
 pub(crate) const ACTION: &str = "act";
@@ -90,9 +90,17 @@ pub(crate) fn parse_day_end(visitor: &AuthenticatedRequest, name: &'static str) 
 /// Builds an optional input, which is multi-line if its name starts with `lines-`. `label` and `hint` are message keys;
 /// `hint` may be empty.
 pub(crate) fn optional_input(lang: Lang, id: &str, [label, hint]: [&str; 2], value: impl Into<String>) -> FormInput {
-    let (typed, max) = if id.starts_with("lines-") { (InputKind::TextArea, 40_000) } else { (InputKind::SingleLine("text"), 2_048) };
+    let (typed, max) =
+        if id.starts_with("lines-") { (InputKind::TextArea, 40_000) } else { (InputKind::SingleLine("text"), 2_048) };
     let hint = if hint.is_empty() { String::new() } else { lang.text(hint) };
-    FormInput { typed, max, hint, value: value.into(), required: false, ..FormInput::single_line(id, lang.text(label), "off") }
+    FormInput {
+        typed,
+        max,
+        hint,
+        value: value.into(),
+        required: false,
+        ..FormInput::single_line(id, lang.text(label), "off")
+    }
 }
 
 /// Builds a required input.

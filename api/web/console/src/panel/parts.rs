@@ -1,8 +1,8 @@
 //! The building blocks of a panel.
 
-use woad_ui::input::FormInput;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::i18n::Lang;
+use woad_ui::input::FormInput;
 
 /// The maximum number of rows shown in a table.
 const MAX_ROWS: usize = 100;
@@ -18,7 +18,11 @@ pub(crate) struct ActionButton {
 impl ActionButton {
     /// Creates a button that applies the action `action` to the object `name`.
     pub(crate) fn new(label: String, action: &str, name: &str) -> Self {
-        Self { words: label, unseen: String::new(), fields: vec![("act", action.to_owned()), ("name", name.to_owned())] }
+        Self {
+            words: label,
+            unseen: String::new(),
+            fields: vec![("act", action.to_owned()), ("name", name.to_owned())],
+        }
     }
 
     /// Adds form fields, and the name of the target for screen readers.
@@ -64,8 +68,9 @@ impl PanelForm {
     /// except secrets.
     pub(crate) fn post(visitor: &AuthenticatedRequest, action: &str, mut inputs: Vec<FormInput>, submit: &str) -> Self {
         if visitor.form().get("act") == Some(action) {
-            let refill =
-                |input: FormInput| if input.complete == "new-password" { input } else { input.with_submitted(visitor.form()) };
+            let refill = |input: FormInput| {
+                if input.complete == "new-password" { input } else { input.with_submitted(visitor.form()) }
+            };
             inputs = inputs.into_iter().map(refill).collect();
         }
         Self { only_asks: false, hidden: vec![("act", action.to_owned())], inputs, submit: visitor.lang().text(submit) }
@@ -94,7 +99,11 @@ pub(crate) enum Part {
 }
 
 /// Builds a table whose headers are the given message keys. If only the first rows are shown, adds the total.
-pub(crate) fn build_table(lang: Lang, headers: &[&str], rows: impl ExactSizeIterator<Item = Vec<TableCell>>) -> Vec<Part> {
+pub(crate) fn build_table(
+    lang: Lang,
+    headers: &[&str],
+    rows: impl ExactSizeIterator<Item = Vec<TableCell>>,
+) -> Vec<Part> {
     let total = rows.len();
     if total == 0 {
         return vec![Part::Text(lang.text("panel-none"))];

@@ -5,15 +5,15 @@ use std::time::Duration;
 use raft_store_core::StoreError;
 use serde_json::Value;
 use woad_admin_api::csv;
-use woad_authorization::report::{self, ReportParameters, RunningReport, ReportTable};
+use woad_authorization::report::{self, ReportParameters, ReportTable, RunningReport};
 use woad_http::run_in_steps;
 use woad_identity::DomainError;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::domain::query;
-use super::parts::{TableCell, Part, build_table};
+use super::parts::{Part, TableCell, build_table};
 
 /// How long a page waits for a report. Whatever is ready by then is marked as partial.
 const TIMEOUT: Duration = Duration::from_secs(50);
@@ -97,7 +97,10 @@ impl From<DomainError> for RunReportError {
 }
 
 /// Runs a report to completion, or until the time limit.
-pub(crate) async fn complete_report(visitor: &AuthenticatedRequest, mut report: RunningReport) -> Result<Result<ReportTable, DomainError>, PageError> {
+pub(crate) async fn complete_report(
+    visitor: &AuthenticatedRequest,
+    mut report: RunningReport,
+) -> Result<Result<ReportTable, DomainError>, PageError> {
     let request = visitor.page.call.context.store_request();
     match run_in_steps(&visitor.page.services.store, &request, TIMEOUT, |view| Ok(report.step(view, MAX_ROWS)?)).await {
         Ok(()) => Ok(Ok(report.into_table())),
@@ -150,7 +153,12 @@ type ButtonCellFn<'a> = &'a dyn Fn(&[Value]) -> TableCell;
 
 /// Builds a report's table, preceded by its row count and a warning if it is partial. `hidden_columns` lists the columns to
 /// omit; `button_cell` adds a cell with buttons to each row.
-pub(crate) fn render_table(lang: Lang, data: &ReportTable, hidden_columns: &[&str], button_cell: Option<ButtonCellFn<'_>>) -> Vec<Part> {
+pub(crate) fn render_table(
+    lang: Lang,
+    data: &ReportTable,
+    hidden_columns: &[&str],
+    button_cell: Option<ButtonCellFn<'_>>,
+) -> Vec<Part> {
     let is_shown = |name: &&str| !hidden_columns.contains(name);
     let columns: Vec<_> = data
         .columns
@@ -161,7 +169,11 @@ pub(crate) fn render_table(lang: Lang, data: &ReportTable, hidden_columns: &[&st
         .collect();
     let headers: Vec<&str> = columns.iter().map(|(_, key)| *key).chain(button_cell.map(|_| "column-step")).collect();
     let rows = data.rows.iter().map(|row| {
-        columns.iter().map(|(name, _)| display_cell(lang, data, row, name)).chain(button_cell.map(|button_cell| button_cell(row))).collect()
+        columns
+            .iter()
+            .map(|(name, _)| display_cell(lang, data, row, name))
+            .chain(button_cell.map(|button_cell| button_cell(row)))
+            .collect()
     });
     let total = lang.format_number(data.rows.len());
     let count = if data.complete {

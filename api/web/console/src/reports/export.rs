@@ -6,7 +6,7 @@ use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION};
 use woad_admin_api::csv::value_to_text;
 use woad_authorization::report::ReportTable;
 use woad_ui::i18n::Lang;
-use woad_ui::{urls, csv};
+use woad_ui::{csv, urls};
 
 use crate::panel::Part;
 
@@ -21,7 +21,11 @@ pub(super) fn download(format: &str, name: &str, table: &ReportTable) -> Option<
                 .then(|| csv::format_row([format!("PARTIAL: {}", table.missing.unwrap_or("more rows follow"))]));
             Some(csv::download(
                 &name,
-                std::iter::once(csv::format_header(table.columns)).chain(rows).chain(partial).collect::<String>().into(),
+                std::iter::once(csv::format_header(table.columns))
+                    .chain(rows)
+                    .chain(partial)
+                    .collect::<String>()
+                    .into(),
             ))
         }
         "json" => {

@@ -5,14 +5,14 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::page::PageErrorKind;
 use woad_identity::access::Permission;
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::expiry_date;
-use woad_ui::menu::MenuSection;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::expiry_date;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::menu::MenuSection;
 
 use super::export;
-use crate::panel::{self, TableCell, PanelForm, Panel, Part, optional_input, build_table};
+use crate::panel::{self, Panel, PanelForm, Part, TableCell, build_table, optional_input};
 
 /// The fields of a report's form, each with the message keys for its label and hint.
 type ReportFormFields = &'static [(&'static str, [&'static str; 2])];
@@ -60,8 +60,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         .find(|(name, ..)| *name == visitor.path_param(0))
         .ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
     let (lang, path) = (visitor.lang(), format!("/reports/{name}"));
-    let query: Vec<(&str, &str)> =
-        fields.iter().map(|(field, _)| (*field, visitor.query_param(field))).filter(|(_, value)| !value.is_empty()).collect();
+    let query: Vec<(&str, &str)> = fields
+        .iter()
+        .map(|(field, _)| (*field, visitor.query_param(field)))
+        .filter(|(_, value)| !value.is_empty())
+        .collect();
     let parameter = |(field, value): &(&str, &str)| match *field {
         "on" => expiry_date::parse_end_of_day(value).map(|end| ("at_ms".to_owned(), end.saturating_sub(1).to_string())),
         _ => Some(((*field).to_owned(), (*value).to_owned())),
@@ -76,16 +79,20 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
                 if let Some(download) = export::download(visitor.query_param("as"), name, &data) {
                     return Ok(download);
                 }
-                let hidden_columns: &[&str] = if visitor.query_param("user").is_empty() { &["kind"] } else { &["user_name", "active"] };
+                let hidden_columns: &[&str] =
+                    if visitor.query_param("user").is_empty() { &["kind"] } else { &["user_name", "active"] };
                 parts.extend(
-                    panel::render_table(lang, &data, hidden_columns, None).into_iter().chain([export::download_links(lang, &path, &query)]),
+                    panel::render_table(lang, &data, hidden_columns, None)
+                        .into_iter()
+                        .chain([export::download_links(lang, &path, &query)]),
                 );
             }
             (Err(error), Some((field, _))) => errors.push((*field).to_owned(), panel::error_message(lang, &error)),
             (Err(error), None) => parts.push(Part::Warning(panel::error_message(lang, &error))),
         },
     }
-    let inputs: Vec<_> = fields.iter().map(|(field, keys)| optional_input(lang, field, *keys, visitor.query_param(field))).collect();
+    let inputs: Vec<_> =
+        fields.iter().map(|(field, keys)| optional_input(lang, field, *keys, visitor.query_param(field))).collect();
     parts.extend((!inputs.is_empty()).then(|| Part::Form(PanelForm::get(lang, inputs, "panel-show"))));
     let (back, notes) = (Some(("/reports", lang.text("report-title"))), vec![lang.text(intro)]);
     Panel { title: lang.text(title), back, notes, action: path, parts, faults: errors, ..Panel::default() }

@@ -4,23 +4,26 @@
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
 use serde_json::Value;
-use woad_authorization::review::{self, CreateAccessReviewRequest, AccessReviewView};
+use woad_authorization::review::{self, AccessReviewView, CreateAccessReviewRequest};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::page::PageErrorKind;
 use woad_identity::access::Permission;
 use woad_identity::role::RoleHolder;
 use woad_identity::{GroupId, UserId};
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, time_format};
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::menu::MenuSection;
+use woad_ui::{time_format, urls};
 
 use super::export;
-use crate::panel::{self, ActionButton, TableCell, PanelForm, Panel, Part, cell_text, optional_value, optional_input, required_input, field_value, build_table, checkbox_input};
+use crate::panel::{
+    self, ActionButton, Panel, PanelForm, Part, TableCell, build_table, cell_text, checkbox_input, field_value,
+    optional_input, optional_value, required_input,
+};
 
 const PATH: &str = "/reviews";
 
@@ -103,8 +106,9 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         list_panel(visitor, &all, visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?)
     } else {
         let campaign = all.iter().find(|campaign| campaign.id.to_string() == id).ok_or_else(not_found)?;
-        let mut items =
-            panel::run_report(visitor, "review", &[("review", id)].into_iter().collect()).await?.map_err(|_| not_found())?;
+        let mut items = panel::run_report(visitor, "review", &[("review", id)].into_iter().collect())
+            .await?
+            .map_err(|_| not_found())?;
         if let Some(download) = export::download(visitor.query_param("as"), &format!("review-{id}"), &items) {
             return Ok(download);
         }
@@ -124,11 +128,15 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             let offered = offered.into_iter().filter(|(.., is_offered)| *is_offered);
             TableCell::buttons(
                 offered
-                    .map(|(key, action, _)| ActionButton::new(lang.text(key), action, id).with_target(&format!("{holder_name} {role}"), &fields))
+                    .map(|(key, action, _)| {
+                        ActionButton::new(lang.text(key), action, id)
+                            .with_target(&format!("{holder_name} {role}"), &fields)
+                    })
                     .collect(),
             )
         };
-        let hidden_columns: &[&str] = if campaign.group.is_some() { &["role", "holder", "answered"] } else { &["answered"] };
+        let hidden_columns: &[&str] =
+            if campaign.group.is_some() { &["role", "holder", "answered"] } else { &["answered"] };
         let mut parts = panel::render_table(lang, &items, hidden_columns, campaign.answers.then_some(&buttons));
         parts.push(export::download_links(lang, PATH, &[("name", id)]));
         parts.splice(0..0, build_controls(visitor, campaign));
@@ -158,11 +166,27 @@ async fn create(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
         Ok(ends_ms) => ends_ms,
         Err(errors) => return render(visitor, "", errors).await,
     };
-    let (name, application, group) =
-        (field_value(visitor, "called").to_owned(), optional_value(visitor, "application"), optional_value(visitor, "group"));
-    let new = CreateAccessReviewRequest { name, application, group, ends_ms, withdraw_unanswered: visitor.form().has("withdraw") };
+    let (name, application, group) = (
+        field_value(visitor, "called").to_owned(),
+        optional_value(visitor, "application"),
+        optional_value(visitor, "group"),
+    );
+    let new = CreateAccessReviewRequest {
+        name,
+        application,
+        group,
+        ends_ms,
+        withdraw_unanswered: visitor.form().has("withdraw"),
+    };
     match panel::transact(visitor, |tx| review::create(tx, visitor.realm(), &new, &visitor.caller)).await? {
-        Ok(id) => visitor.redirect_with_outcome(&href(&id.to_string()), FlashMessage::success(visitor.lang().text("panel-saved"))).await,
+        Ok(id) => {
+            visitor
+                .redirect_with_outcome(
+                    &href(&id.to_string()),
+                    FlashMessage::success(visitor.lang().text("panel-saved")),
+                )
+                .await
+        }
         Err(error) => {
             let field = match error.code {
                 "no-such-group" => "group",
@@ -201,7 +225,14 @@ async fn conclude(visitor: &AuthenticatedRequest, number: u64, approves: bool) -
             (lang.text("reviews-cancel"), lang.text("reviews-cancel-words"))
         };
         let paragraphs = [format!("{} ({})", campaign.name, subject_label(lang, &campaign)), effect];
-        return panel::confirm(visitor, (MenuSection::Reports, PATH, href(&id)), [title.clone(), title], &paragraphs, &id).await;
+        return panel::confirm(
+            visitor,
+            (MenuSection::Reports, PATH, href(&id)),
+            [title.clone(), title],
+            &paragraphs,
+            &id,
+        )
+        .await;
     }
     let action = if approves { review::approve } else { review::cancel };
     let result = panel::transact(visitor, |tx| action(tx, visitor.realm(), number, &visitor.caller)).await?;
@@ -220,9 +251,10 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         ("cancel" | "approve", Ok(number), _) => conclude(&visitor, number, action == "approve").await,
         ("keep" | "withdraw", Ok(number), Ok(holder)) => {
             let item = (number, holder, field_value(&visitor, "role"));
-            let result =
-                panel::transact(&visitor, |tx| review::submit_decision(tx, visitor.realm(), item, action == "keep", &visitor.caller))
-                    .await?;
+            let result = panel::transact(&visitor, |tx| {
+                review::submit_decision(tx, visitor.realm(), item, action == "keep", &visitor.caller)
+            })
+            .await?;
             visitor.redirect_with_outcome(&href(&number.to_string()), panel::to_outcome(visitor.lang(), result)).await
         }
         _ => render(&visitor, id, FormErrors::empty()).await,

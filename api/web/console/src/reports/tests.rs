@@ -9,7 +9,7 @@ use woad_identity::role::RoleHolder;
 use woad_identity::{Caller, UserId};
 use woad_test_realm::{NOW_MS, vo};
 
-use crate::testing::{Browser, PageExt as _, ConsoleFixture};
+use crate::testing::{Browser, ConsoleFixture, PageExt as _};
 
 const SCHEMA: &str = "entity Page; action edit appliesTo { principal: User, resource: Page };";
 const POLICY: &str = "permit (principal in Role::\"editor\", action, resource);";
@@ -97,8 +97,12 @@ fn hold_two_reviews(fixture: &ConsoleFixture) {
             role::grant(tx, &vo(), (&staff, RoleHolder::User(id)), MembershipPeriod::default(), &by).unwrap();
         });
     }
-    let new =
-        CreateAccessReviewRequest { name: "Spring".into(), ends_ms: NOW_MS + 1000, withdraw_unanswered: true, ..CreateAccessReviewRequest::default() };
+    let new = CreateAccessReviewRequest {
+        name: "Spring".into(),
+        ends_ms: NOW_MS + 1000,
+        withdraw_unanswered: true,
+        ..CreateAccessReviewRequest::default()
+    };
     for number in [1, 2] {
         fixture.commit(|tx| assert_eq!(review::create(tx, &vo(), &new, &by).unwrap(), number));
     }
@@ -127,7 +131,9 @@ async fn a_held_review_is_on_the_dashboard_and_is_approved_extended_or_cancelled
     assert_eq!(woad_test_realm::controls::find_ambiguous_names(&page.text), Vec::<String>::new());
     let send = async |fields: &[(&str, &str)]| ada.submit_form("/reviews", &page, fields).await;
 
-    assert!(send(&[("act", "extend"), ("name", "1"), ("ends", "2020-01-01")]).await.contains_text("after the current end"));
+    assert!(
+        send(&[("act", "extend"), ("name", "1"), ("ends", "2020-01-01")]).await.contains_text("after the current end")
+    );
     let extended = send(&[("act", "extend"), ("name", "1"), ("ends", "2027-03-01")]).await;
     assert!(ada.get(extended.location()).await.contains_text("Open until"));
     for (action, number, question, state) in [

@@ -11,8 +11,8 @@ use woad_identity::{RequestId, realm};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::PAGE_SIZE;
-use super::row::REQUEST_FIELD_PREFIX;
 use super::outcome::{DecisionOutcome, outcomes_url};
+use super::row::REQUEST_FIELD_PREFIX;
 use super::show::render;
 use woad_ui::error::PageError;
 use woad_ui::page;
@@ -30,7 +30,11 @@ pub(super) fn parse_decision(form: &Form) -> Option<RegistrationDecision> {
 }
 
 /// Decides one registration request.
-pub(super) async fn decide_one(visitor: &AuthenticatedRequest, id: RequestId, decision: &RegistrationDecision) -> Result<DecisionOutcome, PageError> {
+pub(super) async fn decide_one(
+    visitor: &AuthenticatedRequest,
+    id: RequestId,
+    decision: &RegistrationDecision,
+) -> Result<DecisionOutcome, PageError> {
     let (visit, caller) = (&visitor.page, &visitor.caller);
     let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
     let not_found = || Ok(TxDecision::NoWrite(Err(DecideRegistrationError::from(RegistrationNotFoundError))));
@@ -55,7 +59,10 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
     let form = visitor.form();
     let decision = parse_decision(form).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-    let selected = form.parameters().iter().filter_map(|(name, _)| RequestId::parse(name.strip_prefix(REQUEST_FIELD_PREFIX)?).ok());
+    let selected = form
+        .parameters()
+        .iter()
+        .filter_map(|(name, _)| RequestId::parse(name.strip_prefix(REQUEST_FIELD_PREFIX)?).ok());
     let selected: Vec<RequestId> = selected.take(PAGE_SIZE).collect();
     if selected.is_empty() {
         let error = Some(visitor.lang().text("requests-none-chosen"));

@@ -6,7 +6,7 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, TxDecision, View};
 use woad_enrolment::email::LinkRandomness;
-use woad_enrolment::registration::{self, ResolvedRegistration, MergeRegistrationError, ResendError};
+use woad_enrolment::registration::{self, MergeRegistrationError, ResendError, ResolvedRegistration};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::realm::ProfileField;
@@ -14,19 +14,19 @@ use woad_identity::registration::RequestStatus;
 use woad_identity::text::trim;
 use woad_identity::user::DistinguishedName;
 use woad_identity::{DomainError, RequestId, UserId, realm};
-use woad_ui::menu::MenuSection;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::menu::MenuSection;
 
-use super::decide::{parse_decision, decide_one};
-use super::row::{list_possible_duplicates, describe_duplicate, describe_invitation};
+use super::decide::{decide_one, parse_decision};
 use super::outcome::{self, outcomes_url};
+use super::row::{describe_duplicate, describe_invitation, list_possible_duplicates};
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
-use woad_ui::input::{FormInput, InputKind};
-use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::layout::PageLayout;
 use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::layout::PageLayout;
 use woad_ui::page_request::PageRequest;
+use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::{email_status, page, profile_inputs};
 
 const EMAIL: &str = "email";
@@ -85,7 +85,10 @@ async fn render(visitor: &AuthenticatedRequest, id: RequestId, state: DetailPage
     let template = template.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
     let DetailPageState { status, notice, refusal: error, faults: errors } = state;
     let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(status, &RegistrationDetailPage { shell, notice, refusal: error, faults: errors, ..template }))
+    Ok(page::render_console(
+        status,
+        &RegistrationDetailPage { shell, notice, refusal: error, faults: errors, ..template },
+    ))
 }
 
 fn list_details(lang: Lang, item: &ResolvedRegistration) -> Vec<(String, String)> {
@@ -104,7 +107,11 @@ fn list_details(lang: Lang, item: &ResolvedRegistration) -> Vec<(String, String)
     details
 }
 
-fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, id: RequestId) -> Result<Option<RegistrationDetailPage>, AbortError> {
+fn build_page(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    id: RequestId,
+) -> Result<Option<RegistrationDetailPage>, AbortError> {
     let (lang, visit, caller) = (visitor.lang(), &visitor.page, &visitor.caller);
     let Some(item) = registration::find_request(view, visitor.realm(), id, caller)? else { return Ok(None) };
     let row = &item.request.row;
@@ -143,7 +150,10 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, id: RequestId) ->
         facts: list_details(lang, &item),
         since: time_format::format_date_time(lang, row.created_ms),
         notes: row.notes.clone(),
-        alike: duplicates.iter().map(|item| (describe_duplicate(lang, item), item.id.to_string(), asked == Some(item.id))).collect(),
+        alike: duplicates
+            .iter()
+            .map(|item| (describe_duplicate(lang, item), item.id.to_string(), asked == Some(item.id)))
+            .collect(),
         invited: if status.is_open() { describe_invitation(visit, view, row)? } else { None },
         trouble: item
             .last_email
@@ -181,7 +191,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Some("again") => resend_email(&visitor, id).await,
         Some("ask") => offer_merge(&visitor, id).await,
         _ => {
-            let decision = parse_decision(visitor.form()).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+            let decision =
+                parse_decision(visitor.form()).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
             let outcome = decide_one(&visitor, id, &decision).await?;
             // A decided request needs no more attention, so return to the list.
             let path = if outcome.refused.is_none() { "/requests".to_owned() } else { format!("/requests/{id}") };
@@ -203,13 +214,17 @@ async fn resend_email(visitor: &AuthenticatedRequest, id: RequestId) -> Result<R
     let lang = visit.lang;
     let state = match sent.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=again"))),
-        Err(ResendError::InvalidAddress(_)) => {
-            DetailPageState { faults: FormErrors::single(EMAIL, lang.text("register-no-email")), ..DetailPageState::default() }
+        Err(ResendError::InvalidAddress(_)) => DetailPageState {
+            faults: FormErrors::single(EMAIL, lang.text("register-no-email")),
+            ..DetailPageState::default()
+        },
+        Err(ResendError::EmailTaken) => DetailPageState {
+            faults: FormErrors::single(EMAIL, lang.text("requests-why-email")),
+            ..DetailPageState::default()
+        },
+        Err(ResendError::Outbox(_)) => {
+            DetailPageState { refusal: Some(lang.text("requests-no-mail")), ..DetailPageState::default() }
         }
-        Err(ResendError::EmailTaken) => {
-            DetailPageState { faults: FormErrors::single(EMAIL, lang.text("requests-why-email")), ..DetailPageState::default() }
-        }
-        Err(ResendError::Outbox(_)) => DetailPageState { refusal: Some(lang.text("requests-no-mail")), ..DetailPageState::default() },
         Err(ResendError::NotFound(_) | ResendError::NothingToSend(_) | ResendError::AddressFinal) => {
             DetailPageState { refusal: Some(lang.text("requests-final")), ..DetailPageState::default() }
         }
@@ -231,7 +246,10 @@ async fn offer_merge(visitor: &AuthenticatedRequest, id: RequestId) -> Result<Re
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=asked"))),
         Err(MergeRegistrationError::Outbox(_)) => "requests-no-mail",
         Err(error) => {
-            tracing::info!(reason = DomainError::from(error).code, "could not ask the applicant about an existing account");
+            tracing::info!(
+                reason = DomainError::from(error).code,
+                "could not ask the applicant about an existing account"
+            );
             "requests-final"
         }
     };

@@ -9,17 +9,17 @@ use woad_enrolment::group_request::display_name;
 use woad_enrolment::invitation::{self, ResolvedInvitation};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_ui::menu::MenuSection;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::menu::MenuSection;
 
 use super::invite::InviteForm;
 use super::tabs::{RequestsTab, build_tabs};
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::message_with_text;
-use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::layout::PageLayout;
 use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
+use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::{email_status, page};
 
 #[derive(Template)]
@@ -127,7 +127,8 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, nonce: [u8; 16]) 
         shell,
         claims,
         open,
-        form: (can_invite_to_all || !groups.is_empty()).then(|| InviteForm::new(visit, groups, can_invite_to_all, nonce)),
+        form: (can_invite_to_all || !groups.is_empty())
+            .then(|| InviteForm::new(visit, groups, can_invite_to_all, nonce)),
     })
 }
 
@@ -142,5 +143,9 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         "turned-down" => Some("invite-done-turned-down"),
         _ => None,
     };
-    render(&visitor, InvitationsPageState { notice: notice.map(|key| visitor.lang().text(key)), ..InvitationsPageState::default() }).await
+    render(
+        &visitor,
+        InvitationsPageState { notice: notice.map(|key| visitor.lang().text(key)), ..InvitationsPageState::default() },
+    )
+    .await
 }

@@ -7,8 +7,8 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::StatusCode;
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use woad_enrolment::OfferedGroup;
-use woad_enrolment::invitation::{self, InviteError, NewInvitation};
 use woad_enrolment::email::LinkRandomness;
+use woad_enrolment::invitation::{self, InviteError, NewInvitation};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::access::{self, Caller, Permission};
@@ -21,9 +21,9 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use super::invitations::{InvitationsPageState, render};
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputKind};
 use woad_ui::page;
-use woad_ui::i18n::Lang;
 use woad_ui::page_request::PageRequest;
 
 const EMAIL: &str = "email";
@@ -82,7 +82,9 @@ impl InviteForm {
                 max: 2048,
                 ..FormInput::single_line(GROUPS, lang.text("invite-groups"), "off")
             }),
-            languages: Lang::ALL.map(|language| (language.tag(), language.native_name(), language.tag() == selected)).into(),
+            languages: Lang::ALL
+                .map(|language| (language.tag(), language.native_name(), language.tag() == selected))
+                .into(),
             faults: FormErrors::empty(),
         }
     }
@@ -127,7 +129,8 @@ fn resolve_groups(
     form: &Form,
     caller: &Caller,
 ) -> Result<Result<Vec<GroupId>, String>, AbortError> {
-    let checked = form.parameters().iter().filter_map(|(name, _)| GroupId::parse(name.strip_prefix(GROUP_FIELD_PREFIX)?).ok());
+    let checked =
+        form.parameters().iter().filter_map(|(name, _)| GroupId::parse(name.strip_prefix(GROUP_FIELD_PREFIX)?).ok());
     let mut all: Vec<GroupId> = checked.collect();
     let access = access::authorize_read(read, &realm.key, caller, Permission::ReadGroups)?;
     for name in form.get(GROUPS).unwrap_or_default().split(',').map(trim).filter(|name| !name.is_empty()) {
@@ -149,17 +152,22 @@ fn error_page_state(lang: Lang, error: InvitationActionError) -> InvitationsPage
     let state = InvitationsPageState { status: StatusCode::BAD_REQUEST, ..InvitationsPageState::default() };
     let field_error = |field: &'static str, message: String| FormErrors::single(field, message);
     match error {
-        InvitationActionError::GroupNotFound(name) => InvitationsPageState { faults: field_error(GROUPS, lang.with("invite-no-group", "name", name)), ..state },
+        InvitationActionError::GroupNotFound(name) => {
+            InvitationsPageState { faults: field_error(GROUPS, lang.with("invite-no-group", "name", name)), ..state }
+        }
         InvitationActionError::Domain(InviteError::Outbox(OutboxError::InvalidEmailAddress)) => {
             InvitationsPageState { faults: field_error(EMAIL, lang.text("register-no-email")), ..state }
         }
-        InvitationActionError::Domain(InviteError::TooManyGroups) => {
-            InvitationsPageState { refusal: Some(lang.with("invite-too-many", "count", invitation::MAX_GROUPS)), ..state }
-        }
+        InvitationActionError::Domain(InviteError::TooManyGroups) => InvitationsPageState {
+            refusal: Some(lang.with("invite-too-many", "count", invitation::MAX_GROUPS)),
+            ..state
+        },
         InvitationActionError::Domain(InviteError::GroupNotFound | InviteError::InvitationNotFound(_)) => {
             InvitationsPageState { refusal: Some(lang.text("invite-gone")), ..state }
         }
-        InvitationActionError::Domain(InviteError::Outbox(_)) => InvitationsPageState { refusal: Some(lang.text("invite-no-mail")), ..state },
+        InvitationActionError::Domain(InviteError::Outbox(_)) => {
+            InvitationsPageState { refusal: Some(lang.text("invite-no-mail")), ..state }
+        }
     }
 }
 
@@ -170,7 +178,8 @@ fn run_action(
     randomness: &LinkRandomness,
     caller: &Caller,
 ) -> Result<TxDecision<Result<&'static str, InvitationActionError>>, AbortError> {
-    let not_found = || InvitationActionError::Domain(InviteError::InvitationNotFound(invitation::InvitationNotFoundError));
+    let not_found =
+        || InvitationActionError::Domain(InviteError::InvitationNotFound(invitation::InvitationNotFoundError));
     let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Err(not_found()))) };
     let decision = match action {
         InvitationAction::Invite => {
@@ -180,11 +189,14 @@ fn run_action(
                 Err(name) => return Ok(TxDecision::NoWrite(Err(InvitationActionError::GroupNotFound(name)))),
             };
             let submitted = |name: &str| form.get(name).unwrap_or_default().to_owned();
-            let new = NewInvitation { email: submitted(EMAIL), name: submitted(NAME), language: submitted(LANGUAGE), groups };
+            let new =
+                NewInvitation { email: submitted(EMAIL), name: submitted(NAME), language: submitted(LANGUAGE), groups };
             let id = derive_invitation_id(&submitted(NONCE_FIELD), trim(&new.email));
             invitation::create(tx, &realm, &new, id, randomness, caller)?.map(|result| result.map(|_| "invited"))
         }
-        InvitationAction::Resend(id) => invitation::resend(tx, &realm, *id, randomness, caller)?.map(|result| result.map(|_| "again")),
+        InvitationAction::Resend(id) => {
+            invitation::resend(tx, &realm, *id, randomness, caller)?.map(|result| result.map(|_| "again"))
+        }
         InvitationAction::Revoke(id) => invitation::revoke(tx, &realm.key, *id, caller)?
             .map(|result| result.map(|()| "withdrawn").map_err(InviteError::from)),
         InvitationAction::ApproveClaim(id) => invitation::approve_claim(tx, &realm, *id, randomness.message, caller)?

@@ -1,12 +1,12 @@
 //! `/requests`: approvers decide registration requests, individually or in bulk, and invite users.
 
 mod decide;
+mod detail;
 mod groups;
 mod invitations;
 mod invite;
-mod row;
-mod detail;
 mod outcome;
+mod row;
 mod show;
 mod tabs;
 

@@ -59,7 +59,12 @@ fn other_decider(
     }
 }
 
-fn describe_decision(lang: Lang, name: &str, decider_name: Option<&str>, [without_decider, with_decider]: [&str; 2]) -> Safe<String> {
+fn describe_decision(
+    lang: Lang,
+    name: &str,
+    decider_name: Option<&str>,
+    [without_decider, with_decider]: [&str; 2],
+) -> Safe<String> {
     match decider_name {
         Some(decider_name) => message_with_two_texts(lang, with_decider, ("name", name), ("by", decider_name)),
         None => message_with_text(lang, without_decider, "name", name),
@@ -67,7 +72,11 @@ fn describe_decision(lang: Lang, name: &str, decider_name: Option<&str>, [withou
 }
 
 /// Returns a sentence for each request in the URL, and whether all of them were decided as intended.
-pub(super) fn describe_outcomes(visit: &PageRequest, view: &View<'_>, caller: &Caller) -> Result<(Vec<Safe<String>>, bool), AbortError> {
+pub(super) fn describe_outcomes(
+    visit: &PageRequest,
+    view: &View<'_>,
+    caller: &Caller,
+) -> Result<(Vec<Safe<String>>, bool), AbortError> {
     let (lang, query) = (visit.lang, &visit.call.query);
     let wanted = if query.get("wanted") == Some("refuse") { RequestStatus::Rejected } else { RequestStatus::Approved };
     let (mut outcomes, mut went_well) = (Vec::new(), true);
@@ -90,7 +99,9 @@ pub(super) fn describe_outcomes(visit: &PageRequest, view: &View<'_>, caller: &C
             RequestStatus::Approved => {
                 describe_decision(lang, &name, decider_name.as_deref(), ["requests-approved", "requests-approved-by"])
             }
-            RequestStatus::Rejected => describe_decision(lang, &name, decider_name.as_deref(), ["requests-refused", "requests-refused-by"]),
+            RequestStatus::Rejected => {
+                describe_decision(lang, &name, decider_name.as_deref(), ["requests-refused", "requests-refused-by"])
+            }
             RequestStatus::New | RequestStatus::Confirmed => {
                 let reason = lang.text(match code {
                     "name-taken" => "requests-why-name",

@@ -3,14 +3,14 @@
 use askama::filters::Safe;
 use raft_store_core::{AbortError, Read as _, View};
 use woad_enrolment::group_request::display_name;
-use woad_enrolment::registration::{ResolvedRegistration, DuplicateMatch, find_duplicates};
+use woad_enrolment::registration::{DuplicateMatch, ResolvedRegistration, find_duplicates};
 use woad_identity::access::{self, Caller, Permission};
 use woad_identity::registration::RegistrationRequest;
 use woad_identity::text::{fold, mailbox};
 use woad_identity::user::User;
 use woad_identity::{UserId, invitation};
 
-use woad_ui::html::{message_with_text, message_with_html, isolate, plain};
+use woad_ui::html::{isolate, message_with_html, message_with_text, plain};
 use woad_ui::i18n::Lang;
 use woad_ui::page_request::PageRequest;
 use woad_ui::{email_status, time_format};
@@ -64,7 +64,11 @@ pub(super) fn list_possible_duplicates(
     for (id, reason) in find_duplicates(view, realm, row)? {
         match duplicates.iter_mut().find(|existing| existing.id == id) {
             Some(existing) => existing.why.push(reason),
-            None => duplicates.extend(access.user(id)?.map(|user| PossibleDuplicate { id, row: user.row, why: vec![reason] })),
+            None => duplicates.extend(access.user(id)?.map(|user| PossibleDuplicate {
+                id,
+                row: user.row,
+                why: vec![reason],
+            })),
         }
     }
     Ok(duplicates)
@@ -100,14 +104,23 @@ pub(super) fn describe_invitation(
 }
 
 impl RegistrationRow {
-    pub(super) fn new(visit: &PageRequest, view: &View<'_>, item: ResolvedRegistration, caller: &Caller) -> Result<Self, AbortError> {
+    pub(super) fn new(
+        visit: &PageRequest,
+        view: &View<'_>,
+        item: ResolvedRegistration,
+        caller: &Caller,
+    ) -> Result<Self, AbortError> {
         let (lang, row) = (visit.lang, item.request.row);
-        let mut warnings: Vec<Safe<String>> =
-            list_possible_duplicates(visit, view, &row, caller)?.iter().map(|item| describe_duplicate(lang, item)).collect();
+        let mut warnings: Vec<Safe<String>> = list_possible_duplicates(visit, view, &row, caller)?
+            .iter()
+            .map(|item| describe_duplicate(lang, item))
+            .collect();
         warnings.extend(describe_invitation(visit, view, &row)?);
         // An applicant who has verified the address did receive the email, whatever its status says.
         let undelivered = item.last_email.filter(|email| !row.proved && email_status::is_undelivered(email));
-        warnings.extend(undelivered.and_then(|email| email_status::describe_problem(lang, &email)).map(|text| plain(&text)));
+        warnings.extend(
+            undelivered.and_then(|email| email_status::describe_problem(lang, &email)).map(|text| plain(&text)),
+        );
         let duration = time_format::format_duration(lang, view.now().0.saturating_sub(row.created_ms) / 1000);
         Ok(Self {
             id: item.request.key.1.to_string(),

@@ -10,15 +10,15 @@ use woad_enrolment::registration;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::text::fold;
-use woad_ui::menu::MenuSection;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::menu::MenuSection;
 
 use super::row::{RegistrationRow, matches_search};
 use super::tabs::{RequestsTab, build_tabs};
 use super::{PAGE_SIZE, outcome};
 use woad_ui::error::PageError;
-use woad_ui::page;
 use woad_ui::layout::PageLayout;
+use woad_ui::page;
 
 const SEARCH: &str = "search";
 /// The query parameter with the number of requests to skip, because earlier pages showed them.
@@ -80,7 +80,8 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
         format!("/requests?{}", query.finish())
     });
     let visible = pending.into_iter().skip(offset).take(PAGE_SIZE);
-    let rows = visible.map(|request| RegistrationRow::new(visit, view, registration::build_view(view, request)?, caller));
+    let rows =
+        visible.map(|request| RegistrationRow::new(visit, view, registration::build_view(view, request)?, caller));
     let shell = visitor.shell(view, MenuSection::Requests)?;
     Ok(RegistrationListPage {
         lines: rows.collect::<Result<_, _>>()?,

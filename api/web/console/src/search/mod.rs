@@ -10,14 +10,14 @@ use axum::response::Response;
 use http::StatusCode;
 use woad_http::page::PageCall;
 use woad_http::{Route, Services};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use query::{SectionResults, ResultLink};
+use query::{ResultLink, SectionResults};
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![Route::get("/search", show)]

@@ -6,12 +6,12 @@ use woad_identity::access::Permission;
 use woad_identity::listing::ListField;
 use woad_identity::listing::users::UserListQuery;
 use woad_identity::{GroupId, UserId};
-use woad_ui::error::PageError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, client_summary};
+use woad_ui::error::PageError;
+use woad_ui::{client_summary, urls};
 
-use crate::clients::search::{ClientFilter, search_clients};
 use crate::clients::href;
+use crate::clients::search::{ClientFilter, search_clients};
 use crate::groups::scope::GroupScope;
 use crate::users::filter::format_count;
 
@@ -70,7 +70,13 @@ pub(super) async fn search_all(visitor: &AuthenticatedRequest, search: &str) -> 
 async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<SectionResults, PageError> {
     let certificates = visitor.read(|view| visitor.has_permission(view, Permission::ReadUsers)).await?;
     let keys = UserListQuery::parse_terms(search);
-    let query = UserListQuery { terms: keys, search_certificates: certificates, sort_by: ListField::FamilyName, page_size: MAX_RESULTS, ..UserListQuery::default() };
+    let query = UserListQuery {
+        terms: keys,
+        search_certificates: certificates,
+        sort_by: ListField::FamilyName,
+        page_size: MAX_RESULTS,
+        ..UserListQuery::default()
+    };
     let found = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
         let query = UserListQuery { summary_only: reader.is_summary_only(), ..query.clone() };
         let (page, mut links) = (query.fetch_page(&lists.users), Vec::new());
@@ -91,7 +97,11 @@ async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<Se
     Ok(SectionResults { words: keys, count, has_more, links, all: urls::build("/people", &[("search", search)]) })
 }
 
-async fn search_groups(visitor: &AuthenticatedRequest, scope: &GroupScope, search: &str) -> Result<SectionResults, PageError> {
+async fn search_groups(
+    visitor: &AuthenticatedRequest,
+    scope: &GroupScope,
+    search: &str,
+) -> Result<SectionResults, PageError> {
     let found = visitor.read_listings(scope.permission(), |_, lists| {
         let found = scope.search(lists, search, 0..MAX_RESULTS);
         let link = |id: &[u8; 16]| {
@@ -103,12 +113,28 @@ async fn search_groups(visitor: &AuthenticatedRequest, scope: &GroupScope, searc
     let (total, links) = found.await?;
     let keys = SectionKeys { heading: "menu-groups", all: "search-all-groups" };
     let count = visitor.lang().format_count("search-groups", total);
-    Ok(SectionResults { words: keys, count, has_more: total > MAX_RESULTS, links, all: urls::build("/groups", &[("search", search)]) })
+    Ok(SectionResults {
+        words: keys,
+        count,
+        has_more: total > MAX_RESULTS,
+        links,
+        all: urls::build("/groups", &[("search", search)]),
+    })
 }
 
 /// Searches clients. Returns `None` if there are too many to scan, which the client list page reports.
-async fn search_client_section(visitor: &AuthenticatedRequest, search: &str) -> Result<Option<SectionResults>, PageError> {
-    let found = search_clients(visitor, search, ClientFilter::All, |client| Ok(client_summary::display_name(client).to_owned())).await?;
+async fn search_client_section(
+    visitor: &AuthenticatedRequest,
+    search: &str,
+) -> Result<Option<SectionResults>, PageError> {
+    let found =
+        search_clients(
+            visitor,
+            search,
+            ClientFilter::All,
+            |client| Ok(client_summary::display_name(client).to_owned()),
+        )
+        .await?;
     let keys = SectionKeys { heading: "menu-applications", all: "search-all-applications" };
     Ok(found.map(|found| SectionResults {
         words: keys,

@@ -4,7 +4,7 @@ use woad_identity::client::{ClientPatch, NewClient};
 use woad_identity::group::{NewGroup, add_manager, create};
 use woad_identity::{Caller, ClientId, GroupId, UserId};
 
-use crate::testing::{MIRA, PageExt, ConsoleFixture, vo};
+use crate::testing::{ConsoleFixture, MIRA, PageExt, vo};
 
 fn setup() -> ConsoleFixture {
     let fixture = ConsoleFixture::new();

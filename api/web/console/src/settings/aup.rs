@@ -10,22 +10,22 @@ use raft_store_core::{AbortError, TxDecision};
 use woad_http::Services;
 use woad_http::page::{PageCall, UploadCall};
 use woad_identity::access::Permission;
+use woad_identity::aup::{self, AcceptableUsePolicy, SignatureRenewal};
 use woad_identity::listing::users::UserListQuery;
-use woad_identity::aup::{self, SignatureRenewal, AcceptableUsePolicy};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::{escape_text, plain};
-use woad_ui::input::FormInput;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::layout::PageLayout;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{time_format, page};
+use woad_ui::input::FormInput;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::{page, time_format};
 
-use super::summary;
 use super::aup_form::{build_inputs, build_patch, to_form_errors};
+use super::summary;
 
 const PATH: &str = "/settings/rules";
 /// The form field for actions other than saving.
@@ -54,7 +54,9 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     });
     let (shell, aup) = found.await?;
     let failed = !errors.is_empty();
-    let due = |aup: &AcceptableUsePolicy| lang.with("settings-rules-due", "day", time_format::format_date_time(lang, aup.terms.grace_until_ms).words);
+    let due = |aup: &AcceptableUsePolicy| {
+        lang.with("settings-rules-due", "day", time_format::format_date_time(lang, aup.terms.grace_until_ms).words)
+    };
     let template = AupSettingsPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         by: visitor.user_id().to_string(),
@@ -100,9 +102,17 @@ enum SigningReason {
 }
 
 /// Returns the reason a change makes users sign, or `None` if all signatures remain as valid as before.
-fn signing_reason(before: Option<&AcceptableUsePolicy>, after: &AcceptableUsePolicy, renewal: SignatureRenewal) -> Option<SigningReason> {
+fn signing_reason(
+    before: Option<&AcceptableUsePolicy>,
+    after: &AcceptableUsePolicy,
+    renewal: SignatureRenewal,
+) -> Option<SigningReason> {
     let Some(before) = before.filter(|before| before.terms.since_ms == after.terms.since_ms) else {
-        return Some(if renewal == SignatureRenewal::Immediately { SigningReason::Immediate } else { SigningReason::NewPolicy });
+        return Some(if renewal == SignatureRenewal::Immediately {
+            SigningReason::Immediate
+        } else {
+            SigningReason::NewPolicy
+        });
     };
     let (old, new) = (before.terms.validity_days, after.terms.validity_days);
     (new != 0 && (old == 0 || new < old)).then_some(SigningReason::ShorterValidity)
@@ -141,7 +151,9 @@ async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
     });
     match plan.await? {
         SavePlan::Rejected(errors) => return render(visitor, errors).await,
-        SavePlan::RequiresSignatures { before, after, why: reason } if !visitor.has_confirmed(&confirmation_token(before.as_ref())) => {
+        SavePlan::RequiresSignatures { before, after, why: reason }
+            if !visitor.has_confirmed(&confirmation_token(before.as_ref())) =>
+        {
             return confirm(visitor, before.as_ref(), &after, reason).await;
         }
         SavePlan::RequiresSignatures { .. } | SavePlan::KeepsSignatures => {}
@@ -164,7 +176,9 @@ async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
 /// Counts the users who can sign in and therefore have to sign.
 async fn count_active_users(visitor: &AuthenticatedRequest) -> Result<usize, PageError> {
     let active = UserListQuery { active: Some(true), ..UserListQuery::default() };
-    visitor.read_listings(Permission::ReadUsers, |_, lists| Ok::<_, AbortError>(active.count_matches(&lists.users))).await
+    visitor
+        .read_listings(Permission::ReadUsers, |_, lists| Ok::<_, AbortError>(active.count_matches(&lists.users)))
+        .await
 }
 
 /// Renders the AUP as users will read it, one paragraph per item.
@@ -176,7 +190,12 @@ fn preview_paragraphs(lang: Lang, aup: &AcceptableUsePolicy) -> Vec<Safe<String>
     [heading].into_iter().chain(url).chain(text).collect()
 }
 
-async fn confirm(visitor: &AuthenticatedRequest, before: Option<&AcceptableUsePolicy>, after: &AcceptableUsePolicy, reason: SigningReason) -> Result<Response, PageError> {
+async fn confirm(
+    visitor: &AuthenticatedRequest,
+    before: Option<&AcceptableUsePolicy>,
+    after: &AcceptableUsePolicy,
+    reason: SigningReason,
+) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let mut args = FluentArgs::new();
     args.set("people", lang.format_number(count_active_users(visitor).await?));
@@ -195,7 +214,11 @@ async fn confirm(visitor: &AuthenticatedRequest, before: Option<&AcceptableUsePo
             "settings-rules-question"
         }),
         words: [plain(&effect)].into_iter().chain(preview_paragraphs(lang, after)).collect(),
-        submit: lang.text(if reason == SigningReason::ShorterValidity { "settings-rules-shorter-submit" } else { "settings-rules-submit" }),
+        submit: lang.text(if reason == SigningReason::ShorterValidity {
+            "settings-rules-shorter-submit"
+        } else {
+            "settings-rules-submit"
+        }),
         action: PATH.to_owned(),
         fields: fields.cloned().collect(),
         sure: confirmation_token(before),
@@ -225,7 +248,8 @@ async fn remove(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
         };
         return visitor.render_confirmation(MenuSection::Settings, prompt).await;
     }
-    let result = visitor.transact(|tx| Ok(aup::remove(tx, visitor.realm(), &visitor.caller)?.map(|result| result.is_ok())));
+    let result =
+        visitor.transact(|tx| Ok(aup::remove(tx, visitor.realm(), &visitor.caller)?.map(|result| result.is_ok())));
     // If another administrator has already removed the AUP, that counts as success.
     result.await?;
     visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("settings-rules-removed"))).await

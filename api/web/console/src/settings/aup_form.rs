@@ -1,13 +1,13 @@
 //! The form for the acceptable use policy, and its conversion to a patch.
 
 use woad_http::Form;
-use woad_identity::aup::{SignatureRenewal, AcceptableUsePolicy, AupError, InvalidAupError, AupPatch};
+use woad_identity::aup::{AcceptableUsePolicy, AupError, AupPatch, InvalidAupError, SignatureRenewal};
 use woad_identity::text::trim;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::input::{InputChoice, FormInput, InputKind};
 use woad_ui::expiry_date::parse_end_of_day;
-use woad_ui::i18n::Lang;
 use woad_ui::field_change::FieldChange;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 pub(super) const TEXT: &str = "lines-text";
 const URL: &str = "url";
@@ -22,7 +22,11 @@ fn stored_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> [FormInput; 3
     let days = aup.map_or(0, |aup| aup.terms.validity_days);
     let days = if days == 0 { String::new() } else { days.to_string() };
     [
-        FormInput { typed: InputKind::TextArea, max: 48 * 1024, ..FormInput::from_stored(TEXT, lang.text("settings-rules-text"), text) },
+        FormInput {
+            typed: InputKind::TextArea,
+            max: 48 * 1024,
+            ..FormInput::from_stored(TEXT, lang.text("settings-rules-text"), text)
+        },
         FormInput {
             typed: InputKind::SingleLine("url"),
             hint: lang.text("settings-rules-url-hint"),
@@ -38,7 +42,12 @@ fn stored_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> [FormInput; 3
 }
 
 /// Builds all inputs, with the stored or the submitted values.
-pub(super) fn build_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>, form: &Form, errors: &FormErrors) -> Vec<FormInput> {
+pub(super) fn build_inputs(
+    lang: Lang,
+    aup: Option<&AcceptableUsePolicy>,
+    form: &Form,
+    errors: &FormErrors,
+) -> Vec<FormInput> {
     let stored = stored_inputs(lang, aup).map(|input| {
         let current = input.was.clone();
         let typed = input.with_submitted(form);
@@ -49,9 +58,13 @@ pub(super) fn build_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>, form: 
     let mut choices = vec![choice("usual", "settings-rules-usual")];
     choices.extend(aup.map(|_| choice("stay", "settings-rules-stay")));
     choices.extend([choice("day", "settings-rules-by"), choice("now", "settings-rules-at-once")]);
-    let new = |id: &str, label: &str| FormInput { required: false, ..FormInput::single_line(id, lang.text(label), "off") };
-    let renewal =
-        FormInput { typed: InputKind::Radio(choices), value: "usual".to_owned(), ..new(RENEWAL, "settings-rules-renewal") };
+    let new =
+        |id: &str, label: &str| FormInput { required: false, ..FormInput::single_line(id, lang.text(label), "off") };
+    let renewal = FormInput {
+        typed: InputKind::Radio(choices),
+        value: "usual".to_owned(),
+        ..new(RENEWAL, "settings-rules-renewal")
+    };
     let renewal = if form.has(RENEWAL) { renewal.with_submitted(form) } else { renewal };
     let last_day =
         FormInput { hint: lang.text("settings-rules-last-day-hint"), ..new(LAST_DAY, "settings-rules-last-day") };
@@ -109,9 +122,9 @@ pub(super) fn to_form_errors(lang: Lang, error: AupError) -> FormErrors {
         }
         AupError::Invalid(InvalidAupError::BadUrl) => (URL, "settings-no-page"),
         AupError::Invalid(InvalidAupError::DeadlinePassed) => (LAST_DAY, "settings-rules-past"),
-        AupError::Invalid(InvalidAupError::ValidityTooLong | InvalidAupError::RemindersWithoutExpiry | InvalidAupError::BadReminders) => {
-            (DAYS, "settings-no-days")
-        }
+        AupError::Invalid(
+            InvalidAupError::ValidityTooLong | InvalidAupError::RemindersWithoutExpiry | InvalidAupError::BadReminders,
+        ) => (DAYS, "settings-no-days"),
     };
     FormErrors::single(field, lang.text(key))
 }

@@ -8,16 +8,16 @@ use raft_store_core::{AbortError, Read, StoredRecord, TxDecision};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::realm::{self, Realms, UpdateRealmError};
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::input::FormInput;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::FormInput;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 
 use super::logo::LogoView;
 use super::section::{SettingChange, SettingFormError, SettingsSection};
@@ -109,7 +109,11 @@ fn collect_changes(lang: Lang, form: &Form, stored: Vec<FormInput>) -> Result<Ve
 }
 
 /// Converts a domain error to an error on a form field.
-fn to_setting_error(section: &SettingsSection, changes: &[SettingChange], error: &UpdateRealmError) -> SettingFormError {
+fn to_setting_error(
+    section: &SettingsSection,
+    changes: &[SettingChange],
+    error: &UpdateRealmError,
+) -> SettingFormError {
     let field_error = match error {
         UpdateRealmError::InvalidSetting(fault) => section.find_error(fault.name),
         _ => None,
@@ -154,9 +158,12 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 [(field.clone(), from.as_str()), (format!("was-{field}"), to.as_str())]
             });
             let undo_fields: Vec<(String, &str)> = undo_fields.collect();
-            let undo_fields: Vec<(&str, &str)> = undo_fields.iter().map(|(name, value)| (name.as_str(), *value)).collect();
+            let undo_fields: Vec<(&str, &str)> =
+                undo_fields.iter().map(|(name, value)| (name.as_str(), *value)).collect();
             let outcome = FlashMessage::success(lang.with("settings-saved", "title", lang.text(section.title)));
-            visitor.redirect_with_outcome(MenuSection::Settings.href(), outcome.with_undo(section.href(), &undo_fields)).await
+            visitor
+                .redirect_with_outcome(MenuSection::Settings.href(), outcome.with_undo(section.href(), &undo_fields))
+                .await
         }
         Err(errors) => render(&visitor, section, errors, None).await,
     }

@@ -6,21 +6,21 @@ use fluent_bundle::FluentArgs;
 use http::StatusCode;
 use raft_store_core::TxDecision;
 use serde_json::Value;
-use woad_enrolment::email::overrides::{self, EmailTemplateKey as At, EmailTemplate, EmailTemplateError};
+use woad_enrolment::email::overrides::{self, EmailTemplateError, EmailTemplateKey, ResolvedTemplate};
 use woad_enrolment::email::{EmailKind, MAX_SOURCE_BYTES, RenderedEmail as Mail};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind, UploadCall};
 use woad_identity::access::Permission;
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::input::{FormInput, InputKind};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 
 use super::edit::load_realm;
 use super::email_kinds;
@@ -50,8 +50,9 @@ struct EmailTemplatePage {
 }
 
 /// Parses the kind of email and the language from the path.
-fn path_template_key(visitor: &AuthenticatedRequest) -> Result<At, PageError> {
-    At::parse(visitor.path_param(0), visitor.path_param(1)).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
+fn path_template_key(visitor: &AuthenticatedRequest) -> Result<EmailTemplateKey, PageError> {
+    EmailTemplateKey::parse(visitor.path_param(0), visitor.path_param(1))
+        .map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
 }
 
 /// Returns the URL of this page.
@@ -78,7 +79,11 @@ fn template_variables(kind: EmailKind) -> Vec<(String, String)> {
     common.into_iter().chain(specific).map(|(name, example)| (format!("{{{{ {name} }}}}"), example)).collect()
 }
 
-async fn render(visitor: &AuthenticatedRequest, template_key: &At, mut errors: FormErrors) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    template_key: &EmailTemplateKey,
+    mut errors: FormErrors,
+) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let found = visitor.read(|view| {
         visitor.authorize_read(view, Permission::Administer)?;
@@ -96,7 +101,7 @@ async fn render(visitor: &AuthenticatedRequest, template_key: &At, mut errors: F
     if let Err(error) = &email {
         errors.push(TEXT, error_message(lang, error));
     }
-    let EmailTemplate { kind, language, is_custom: replaced, source } = text;
+    let ResolvedTemplate { kind, language, is_custom: replaced, source } = text;
     let input = FormInput {
         typed: InputKind::TextArea,
         max: MAX_SOURCE_BYTES,
@@ -147,10 +152,13 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
     }
     if action == Some(RESET) {
         // On a repeated submission the default template is already in place.
-        let reset =
-            visitor.transact(|tx| Ok(overrides::reset(tx, visitor.realm(), &template_key, &visitor.caller)?.map(|result| result.is_ok())));
+        let reset = visitor.transact(|tx| {
+            Ok(overrides::reset(tx, visitor.realm(), &template_key, &visitor.caller)?.map(|result| result.is_ok()))
+        });
         reset.await?;
-        return visitor.redirect_with_outcome(&href(&visitor), FlashMessage::success(lang.text("settings-mail-is-usual"))).await;
+        return visitor
+            .redirect_with_outcome(&href(&visitor), FlashMessage::success(lang.text("settings-mail-is-usual")))
+            .await;
     }
     let result = visitor.transact(|tx| {
         let realm = load_realm(tx, &visitor)?;

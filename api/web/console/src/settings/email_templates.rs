@@ -7,11 +7,11 @@ use woad_enrolment::email::{EmailKind, overrides};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Permission;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::edit::load_realm;
 use super::{email_kinds, summary};

@@ -5,10 +5,10 @@ use raft_store_core::Revision;
 use woad_http::Services;
 use woad_http::page::{PageErrorKind, UploadCall};
 use woad_identity::realm::{self, LogoError, RealmPatch, UpdateRealmError};
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::flash::FlashMessage;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
 
 use super::edit::render;
 use super::section::SettingsSection;

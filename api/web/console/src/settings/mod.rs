@@ -3,18 +3,18 @@
 //! Each group of settings is summarised in a sentence and edited on its own page. The domain decides who may change a
 //! setting (`RealmPatch::required_permission`); administrators can only read the operator's settings here.
 
-mod edit;
-mod email_kinds;
-mod logo;
-mod email_template;
-mod email_templates;
-mod summary;
-mod profile;
 mod aup;
 mod aup_form;
-mod setting;
+mod edit;
+mod email_kinds;
+mod email_template;
+mod email_templates;
+mod logo;
+mod profile;
 mod section;
+mod setting;
 mod show;
+mod summary;
 
 #[cfg(test)]
 mod tests;

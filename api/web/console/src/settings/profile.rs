@@ -1,9 +1,11 @@
 //! The settings for which profile fields users are asked for and which they may edit. Both are stored as lists of words
 //! and shown as one input per word.
 
-use woad_identity::realm::{EditableField, FieldRequirement, ProfileField, ProfileFields, Realm, RealmPatch, SettingsPatch};
-use woad_ui::input::{InputChoice, FormInput, InputKind};
+use woad_identity::realm::{
+    EditableField, FieldRequirement, ProfileField, ProfileFields, Realm, RealmPatch, SettingsPatch,
+};
 use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::section::{SettingChange, SettingFormError};
 
@@ -40,8 +42,9 @@ fn label(lang: Lang, name: &str) -> String {
 /// Returns each built-in field and custom attribute with its requirement: hidden, optional or mandatory.
 fn field_requirements(realm: &Realm) -> Vec<(String, FieldRequirement)> {
     let fields = realm.profile_fields();
-    let mut all: Vec<(String, FieldRequirement)> = fields.iter().map(|(field, requirement)| (field.name().to_owned(), requirement)).collect();
-    for field in ProfileField::USUAL {
+    let mut all: Vec<(String, FieldRequirement)> =
+        fields.iter().map(|(field, requirement)| (field.name().to_owned(), requirement)).collect();
+    for field in ProfileField::STANDARD {
         if !all.iter().any(|(name, _)| name == field.name()) {
             all.push((field.name().to_owned(), FieldRequirement::Hidden));
         }
@@ -63,8 +66,10 @@ pub(super) fn requirement_inputs(lang: Lang, realm: &Realm) -> Vec<FormInput> {
         typed: InputKind::Select(choices.to_vec()),
         ..FormInput::from_stored(&name, label(lang, &name), requirement.name())
     };
-    let new =
-        FormInput { hint: lang.text("settings-attribute-hint"), ..FormInput::from_stored(NEW_ATTRIBUTE, lang.text("settings-attribute"), "") };
+    let new = FormInput {
+        hint: lang.text("settings-attribute-hint"),
+        ..FormInput::from_stored(NEW_ATTRIBUTE, lang.text("settings-attribute"), "")
+    };
     field_requirements(realm).into_iter().map(input).chain([new]).collect()
 }
 
@@ -75,7 +80,8 @@ pub(super) fn requirements_patch(realm: &Realm, changes: &[SettingChange]) -> Re
         if field == NEW_ATTRIBUTE {
             all.push((format!("{ATTRIBUTE_PREFIX}{to}"), FieldRequirement::Optional));
         } else if let Some((_, requirement)) = all.iter_mut().find(|(name, _)| name == field) {
-            *requirement = FieldRequirement::ALL.into_iter().find(|requirement| requirement.name() == to).unwrap_or(*requirement);
+            *requirement =
+                FieldRequirement::ALL.into_iter().find(|requirement| requirement.name() == to).unwrap_or(*requirement);
         }
     }
     let defaults = ProfileFields::default();
@@ -83,8 +89,11 @@ pub(super) fn requirements_patch(realm: &Realm, changes: &[SettingChange]) -> Re
         NOTES => *requirement != defaults.notes(),
         _ => *requirement != FieldRequirement::Hidden,
     };
-    let entries: Vec<String> =
-        all.iter().filter(differs_from_default).map(|(name, requirement)| format!("{name}={}", requirement.name())).collect();
+    let entries: Vec<String> = all
+        .iter()
+        .filter(differs_from_default)
+        .map(|(name, requirement)| format!("{name}={}", requirement.name()))
+        .collect();
     let entries = entries.join(" ");
     if ProfileFields::parse(&entries).is_err() {
         // Only the new attribute can be invalid: all other values are chosen from a list.
@@ -104,9 +113,12 @@ fn editable_flags(realm: &Realm) -> Vec<(String, bool)> {
         ("language", EditableField::Language),
         ("gender", EditableField::Gender),
     ];
-    let mut all: Vec<(String, bool)> = parts.iter().map(|(name, part)| ((*name).to_owned(), current.contains(part))).collect();
+    let mut all: Vec<(String, bool)> =
+        parts.iter().map(|(name, part)| ((*name).to_owned(), current.contains(part))).collect();
     let fields = realm.profile_fields();
-    for field in ProfileField::USUAL.iter().chain(current.profile_fields()).chain(fields.iter().map(|(field, _)| field)) {
+    for field in
+        ProfileField::STANDARD.iter().chain(current.profile_fields()).chain(fields.iter().map(|(field, _)| field))
+    {
         if !all.iter().any(|(name, _)| name == field.name()) {
             all.push((field.name().to_owned(), current.contains(&EditableField::Asked(field.clone()))));
         }
@@ -166,7 +178,8 @@ mod tests {
     #[test]
     fn changing_one_field_preserves_the_others() {
         let before = realm("phone=optional attribute:orcid=mandatory notes=hidden", "attribute:orcid name");
-        let entries = |changes: &[SettingChange]| requirements_patch(&before, changes).unwrap().settings.profile_fields.unwrap();
+        let entries =
+            |changes: &[SettingChange]| requirements_patch(&before, changes).unwrap().settings.profile_fields.unwrap();
         assert_eq!(entries(&[]), "phone=optional attribute:orcid=mandatory notes=hidden");
         let changed = entries(&[change("phone", "hidden"), change("title", "optional"), change("attribute", "badge")]);
         assert_eq!(changed, "attribute:orcid=mandatory title=optional notes=hidden attribute:badge=optional");

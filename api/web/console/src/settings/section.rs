@@ -3,11 +3,11 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::access::Permission;
 use woad_identity::realm::{RealmPatch, Realms};
-use woad_ui::input::FormInput;
 use woad_ui::i18n::Lang;
+use woad_ui::input::FormInput;
 
 use super::profile;
-use super::setting::{self, SettingKind, DISPLAY_NAME, RealmSetting};
+use super::setting::{self, DISPLAY_NAME, RealmSetting, SettingKind};
 
 /// A field that the user changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,7 +80,12 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
                     ("open", "settings-registration-open", "settings-registration-open-hint"),
                 ]),
             ),
-            setting("requests_mail", "settings-requests-mail", "settings-requests-mail-hint", SettingKind::Line("email")),
+            setting(
+                "requests_mail",
+                "settings-requests-mail",
+                "settings-requests-mail-hint",
+                SettingKind::Line("email"),
+            ),
             setting(
                 "registration_groups",
                 "settings-registration-groups",
@@ -118,7 +123,12 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
                 "settings-passwords-administrators-hint",
                 SettingKind::Checkbox,
             ),
-            setting("hide_password_form", "settings-passwords-hidden", "settings-passwords-hidden-hint", SettingKind::Checkbox),
+            setting(
+                "hide_password_form",
+                "settings-passwords-hidden",
+                "settings-passwords-hidden-hint",
+                SettingKind::Checkbox,
+            ),
         ]),
     },
     SettingsSection { name: "fields", title: "settings-fields", asks: SectionContent::ProfileRequirements },
@@ -141,7 +151,12 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
             setting("end_grace_days", "settings-grace-days", "settings-grace-days-hint", SettingKind::Days),
             setting("unused_account_days", "settings-unused-days", "settings-unused-days-hint", SettingKind::Days),
             setting("removal_days", "settings-removal-days", "settings-removal-days-hint", SettingKind::Days),
-            setting("unused_client_days", "settings-unused-client-days", "settings-unused-days-hint", SettingKind::Days),
+            setting(
+                "unused_client_days",
+                "settings-unused-client-days",
+                "settings-unused-days-hint",
+                SettingKind::Days,
+            ),
         ]),
     },
 ];
@@ -161,13 +176,19 @@ impl SettingsSection {
     pub(super) fn required_permission(&self, realm: &StoredRecord<Realms>) -> Result<Permission, AbortError> {
         match self.asks {
             SectionContent::Settings(settings) => setting::required_permission(realm, settings),
-            SectionContent::ProfileRequirements => Ok(profile::requirements_patch(&realm.row, &[]).map_or(Permission::Administer, |patch| patch.required_permission())),
+            SectionContent::ProfileRequirements => Ok(profile::requirements_patch(&realm.row, &[])
+                .map_or(Permission::Administer, |patch| patch.required_permission())),
             SectionContent::EditableFields => Ok(profile::editable_patch(&realm.row, &[]).required_permission()),
         }
     }
 
     /// Builds the section's inputs, with their stored values.
-    pub(super) fn build_inputs(&self, lang: Lang, read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Vec<FormInput>, AbortError> {
+    pub(super) fn build_inputs(
+        &self,
+        lang: Lang,
+        read: &impl Read,
+        realm: &StoredRecord<Realms>,
+    ) -> Result<Vec<FormInput>, AbortError> {
         match self.asks {
             SectionContent::Settings(settings) => setting::build_inputs(lang, read, realm, settings),
             SectionContent::ProfileRequirements => Ok(profile::requirement_inputs(lang, &realm.row)),

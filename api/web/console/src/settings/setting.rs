@@ -6,8 +6,8 @@ use woad_identity::access::Permission;
 use woad_identity::group::GroupList;
 use woad_identity::realm::{Realm, RealmPatch, Realms, SettingsPatch};
 use woad_identity::references::with_group_names;
-use woad_ui::input::{InputChoice, FormInput, InputKind};
 use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::section::{SettingChange, SettingFormError};
 
@@ -69,7 +69,9 @@ impl RealmSetting {
             SettingKind::Line("url") => "settings-no-page",
             SettingKind::Days => "settings-no-days",
             SettingKind::Groups => "settings-no-groups",
-            SettingKind::Line(_) | SettingKind::Radio(_) | SettingKind::Language | SettingKind::Checkbox => "register-wrong",
+            SettingKind::Line(_) | SettingKind::Radio(_) | SettingKind::Language | SettingKind::Checkbox => {
+                "register-wrong"
+            }
         }
     }
 
@@ -89,8 +91,8 @@ impl RealmSetting {
             SettingKind::Language => {
                 let known = Lang::ALL.map(|known| InputChoice::new(known.tag(), known.native_name()));
                 // Keep a language for which the organisation has its own templates.
-                let other =
-                    (!current.is_empty() && !known.iter().any(|known| known.value == current)).then(|| InputChoice::new(current, current));
+                let other = (!current.is_empty() && !known.iter().any(|known| known.value == current))
+                    .then(|| InputChoice::new(current, current));
                 let none = InputChoice::new("", lang.text("settings-no-language"));
                 InputKind::Select([none].into_iter().chain(known).chain(other).collect())
             }
@@ -99,11 +101,15 @@ impl RealmSetting {
 }
 
 /// Returns the permission needed to change these settings.
-pub(super) fn required_permission(realm: &StoredRecord<Realms>, settings: &[RealmSetting]) -> Result<Permission, AbortError> {
+pub(super) fn required_permission(
+    realm: &StoredRecord<Realms>,
+    settings: &[RealmSetting],
+) -> Result<Permission, AbortError> {
     let mut all = stored_values(&realm.row)?;
     all.retain(|name, _| name != DISPLAY_NAME && settings.iter().any(|setting| setting.name == name));
-    let selected: SettingsPatch = serde_json::from_value(Value::Object(all)).map_err(|_| AbortError::corrupt("settings"))?;
-    Ok(selected.right())
+    let selected: SettingsPatch =
+        serde_json::from_value(Value::Object(all)).map_err(|_| AbortError::corrupt("settings"))?;
+    Ok(selected.required_permission())
 }
 
 /// Builds the inputs for these settings, with their stored values.

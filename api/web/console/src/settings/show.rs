@@ -7,15 +7,15 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Permission;
 use woad_identity::aup;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
+use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::edit::load_realm;
-use super::summary;
 use super::section::SECTIONS;
+use super::summary;
 
 #[derive(Template)]
 #[template(path = "settings.html")]
@@ -42,17 +42,24 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let template = visitor.read(|view| {
         visitor.authorize_read(view, Permission::ReadRealm)?;
         let (realm, can_edit) = (load_realm(view, &visitor)?, visitor.has_permission(view, Permission::Administer)?);
-        let group =
-            |title: &str, href: String, summary| SectionSummary { title: lang.text(title), href: can_edit.then_some(href), words: summary };
-        let (mut groups, mut operator_settings) = (Vec::new(), summary::describe_operator_settings(lang, view, &realm)?);
+        let group = |title: &str, href: String, summary| SectionSummary {
+            title: lang.text(title),
+            href: can_edit.then_some(href),
+            words: summary,
+        };
+        let (mut groups, mut operator_settings) =
+            (Vec::new(), summary::describe_operator_settings(lang, view, &realm)?);
         for section in SECTIONS {
             if section.required_permission(&realm)? == Permission::Operate {
-                operator_settings.push((lang.text(section.title), vec![summary::describe_section(lang, section.name, &realm)?]));
+                operator_settings
+                    .push((lang.text(section.title), vec![summary::describe_section(lang, section.name, &realm)?]));
                 continue;
             }
             groups.push(match section.name {
                 // The email language shares a page with the email templates.
-                "mail-language" => group("settings-mails", "/settings/mails".into(), summary::describe_language(lang, &realm.row)),
+                "mail-language" => {
+                    group("settings-mails", "/settings/mails".into(), summary::describe_language(lang, &realm.row))
+                }
                 name => group(section.title, section.href(), summary::describe_section(lang, name, &realm)?),
             });
         }

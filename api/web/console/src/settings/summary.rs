@@ -1,14 +1,14 @@
 //! Summarises the current settings in a sentence or two per group.
 
 use raft_store_core::{AbortError, StoredRecord, View};
-use woad_identity::realm::{RegistrationMode, Realm, Realms, ClientRegistrationPolicy, MfaRequirement};
 use woad_identity::aup::AcceptableUsePolicy;
+use woad_identity::realm::{ClientRegistrationPolicy, MfaRequirement, Realm, Realms, RegistrationMode};
 use woad_identity::voms;
-use woad_ui::time_format::{format_date, format_duration};
-use woad_ui::layout::organisation_name;
 use woad_ui::i18n::Lang;
+use woad_ui::layout::organisation_name;
+use woad_ui::time_format::{format_date, format_duration};
 
-use super::profile::{requested_field_labels, editable_field_labels};
+use super::profile::{editable_field_labels, requested_field_labels};
 
 /// Summarises the settings of one section.
 pub(super) fn describe_section(lang: Lang, section: &str, realm: &StoredRecord<Realms>) -> Result<String, AbortError> {

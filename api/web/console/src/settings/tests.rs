@@ -5,11 +5,11 @@ use http::Request;
 use http::header::{CONTENT_TYPE, COOKIE, HOST};
 use woad_identity::group::{self, NewGroup};
 use woad_identity::realm::{self, Realm};
-use woad_identity::role::{self, RoleHolder, Role};
+use woad_identity::role::{self, Role, RoleHolder};
 use woad_identity::{Caller, GroupId, aup};
 use woad_test_realm::{HOST_NAME, send};
 
-use crate::testing::{TestResponse, BEN, Browser, MIRA, PageExt, ConsoleFixture, vo};
+use crate::testing::{BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
 
 fn load_realm(fixture: &ConsoleFixture) -> Realm {
     fixture.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap().row
@@ -29,12 +29,23 @@ async fn a_setting_is_changed_and_changed_back() {
     let fixture = ConsoleFixture::new();
     let browser = fixture.browser("ada");
     let page = browser.get("/settings").await;
-    assert!(page.contains_text("Nobody can ask for an account.") && page.contains_text("Your operator sets this"), "{}", page.text);
-    let saved =
-        browser.open_and_submit("/settings/joining", &[("registration", "approval"), ("requests_mail", "join@example.org")]).await;
+    assert!(
+        page.contains_text("Nobody can ask for an account.") && page.contains_text("Your operator sets this"),
+        "{}",
+        page.text
+    );
+    let saved = browser
+        .open_and_submit("/settings/joining", &[("registration", "approval"), ("requests_mail", "join@example.org")])
+        .await;
     let (to, page) = follow_redirect(&browser, &saved).await;
-    assert!(page.contains_text("Saved: Joining.") && page.contains_text("Anybody can ask for an account, and somebody decides."));
-    assert_eq!((load_realm(&fixture).registration, load_realm(&fixture).requests_mail.as_str()), (1, "join@example.org"));
+    assert!(
+        page.contains_text("Saved: Joining.")
+            && page.contains_text("Anybody can ask for an account, and somebody decides.")
+    );
+    assert_eq!(
+        (load_realm(&fixture).registration, load_realm(&fixture).requests_mail.as_str()),
+        (1, "join@example.org")
+    );
     follow_redirect(&browser, &browser.submit_form_to(&to, &page, "/settings/joining", &[]).await).await;
     assert_eq!((load_realm(&fixture).registration, load_realm(&fixture).requests_mail.as_str()), (0, ""));
 }
@@ -54,7 +65,11 @@ async fn concurrent_edits_merge_unless_they_change_the_same_setting() {
     fields = vec![("support_mail", "other@example.org")];
     let clash = browser.submit_form_to("/settings/help", &open, "/settings/help", &fields).await;
     assert_eq!(clash.status, 400);
-    assert!(clash.contains_text("help@example.org") && clash.field_value("support_mail") == "other@example.org", "{}", clash.text);
+    assert!(
+        clash.contains_text("help@example.org") && clash.field_value("support_mail") == "other@example.org",
+        "{}",
+        clash.text
+    );
     browser.submit_form_to("/settings/help", &clash, "/settings/help", &fields).await;
     assert_eq!(load_realm(&fixture).support_mail, "other@example.org");
 }
@@ -86,7 +101,8 @@ async fn invalid_value_is_reported_at_its_field() {
 async fn requested_and_editable_profile_fields_are_set_individually() {
     let fixture = ConsoleFixture::new();
     let browser = fixture.browser("ada");
-    let asked = browser.open_and_submit("/settings/fields", &[("affiliation", "mandatory"), ("attribute", "orcid")]).await;
+    let asked =
+        browser.open_and_submit("/settings/fields", &[("affiliation", "mandatory"), ("attribute", "orcid")]).await;
     assert!(follow_redirect(&browser, &asked).await.1.contains_text("asked for: Institute and orcid"));
     assert_eq!(load_realm(&fixture).profile_fields, "affiliation=mandatory attribute:orcid=optional");
     // A checked checkbox submits its value; an unchecked one submits nothing.
@@ -123,7 +139,11 @@ async fn logo_is_uploaded_shown_and_removed() {
         assert!(page.status == 400 && page.contains_text(message), "{message}: {}", page.text);
     }
     let (_, page) = follow_redirect(&browser, &upload(&fixture, &browser, &csrf, &png).await).await;
-    assert!(page.contains_text("Your logo is on every page now.") && page.text.contains("src=\"/woad/logo?v="), "{}", page.text);
+    assert!(
+        page.contains_text("Your logo is on every page now.") && page.text.contains("src=\"/woad/logo?v="),
+        "{}",
+        page.text
+    );
     let removed = browser.submit_form_to("/settings/name", &page, "/settings/logo", &[("remove", "true")]).await;
     assert!(!follow_redirect(&browser, &removed).await.1.text.contains("/woad/logo"));
     assert_eq!(upload(&fixture, &browser, "forged", &png).await.status, 403);
@@ -164,13 +184,19 @@ async fn email_template_is_previewed_saved_and_reset() {
     let path = "/settings/mails/account-suspended/en";
     let usual = browser.get(path).await;
     assert!(usual.contains_text("{{ user }}") && usual.contains_text("This is how it looks"), "{}", usual.text);
-    let tried = browser.open_and_submit(path, &[("lines-text", "Subject: Bye\r\n\r\nBye {{ name }}"), ("act", "preview")]).await;
+    let tried = browser
+        .open_and_submit(path, &[("lines-text", "Subject: Bye\r\n\r\nBye {{ name }}"), ("act", "preview")])
+        .await;
     assert!(tried.contains_text("Bye Mira Vogt"), "{}", tried.text);
     let wrong = browser.open_and_submit(path, &[("lines-text", "Subject: Bye\r\n\r\nBye {{ nobody }}")]).await;
     assert!(wrong.status == 400 && wrong.contains_text("Line 3: "), "{}", wrong.text);
     let saved = browser.open_and_submit(path, &[("lines-text", "Subject: Bye\r\n\r\nBye {{ name }}")]).await;
     let (to, page) = follow_redirect(&browser, &saved).await;
-    assert!(page.contains_text("From now on, this mail has your text.") && page.contains_text("Bye Mira Vogt"), "{}", page.text);
+    assert!(
+        page.contains_text("From now on, this mail has your text.") && page.contains_text("Bye Mira Vogt"),
+        "{}",
+        page.text
+    );
     follow_redirect(&browser, &browser.submit_form_to(&to, &page, path, &[]).await).await;
     assert!(!browser.get("/settings/mails").await.contains_text("your text"));
     assert_eq!(browser.get("/settings/mails/welcome/en").await.status, 404);
@@ -207,8 +233,9 @@ async fn form_input_survives_session_expiry() {
     let browser = fixture.browser("ada");
     let open = browser.get("/settings/help").await;
     browser.jar.borrow_mut().clear();
-    let kept =
-        browser.submit_form_to("/settings/help", &open, "/settings/help", &[("support_mail", "help@example.org")]).await;
+    let kept = browser
+        .submit_form_to("/settings/help", &open, "/settings/help", &[("support_mail", "help@example.org")])
+        .await;
     assert_eq!(kept.status, 403);
     let again = fixture.browser("ada");
     let form = again.submit_form("/settings/help", &kept, &[]).await;

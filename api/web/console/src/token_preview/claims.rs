@@ -1,8 +1,8 @@
 //! Formats claims for display, each with its value and meaning.
 
 use serde_json::{Map, Value};
-use woad_ui::time_format;
 use woad_ui::i18n::Lang;
+use woad_ui::time_format;
 
 /// The claims whose value is a timestamp in seconds.
 const TIME_CLAIMS: [&str; 5] = ["exp", "iat", "nbf", "auth_time", "updated_at"];

@@ -10,16 +10,16 @@ use woad_identity::ClientId;
 use woad_identity::access::Permission;
 use woad_identity::client::GrantType;
 use woad_identity::scope::ScopeList;
-use woad_identity::token::{TokenPreview, ScopeVerdict, preview_tokens};
+use woad_identity::token::{ScopeVerdict, TokenPreview, preview_tokens};
 use woad_ui::access_summary::AccessSummary;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::input::{FormInput, InputKind};
+use woad_ui::layout::PageLayout;
 use woad_ui::menu::MenuSection;
 use woad_ui::scopes::CustomScopeDescriptions;
-use woad_ui::layout::PageLayout;
-use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, client_summary, page};
+use woad_ui::{client_summary, page, urls};
 
 use super::claims::ClaimSetView;
 use crate::clients;
@@ -54,7 +54,12 @@ struct TokenPreviewQuery {
     scopes: Option<ScopeList>,
 }
 
-fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, query: &TokenPreviewQuery, errors: &FormErrors) -> Result<Option<TokenPreviewPage>, AbortError> {
+fn build_page(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    query: &TokenPreviewQuery,
+    errors: &FormErrors,
+) -> Result<Option<TokenPreviewPage>, AbortError> {
     let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
     let principal = (&visitor.session, &visitor.caller);
     let preview = match preview_tokens(view, realm, query.client.as_ref(), query.scopes.as_ref(), principal)? {
@@ -78,13 +83,24 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, query: &TokenPrev
     let dropped = explained.scopes.iter().filter(|item| matches!(item.verdict, ScopeVerdict::Dropped(_)));
     let dropped: Vec<&str> = dropped.map(|item| item.scope.as_str()).collect();
     let access = match &explained.outcome {
-        Ok(scopes) => Some(AccessSummary::for_client(lang, &CustomScopeDescriptions::load(view, &realm.key)?, &realm.row, &client.row, scopes)?),
+        Ok(scopes) => Some(AccessSummary::for_client(
+            lang,
+            &CustomScopeDescriptions::load(view, &realm.key)?,
+            &realm.row,
+            &client.row,
+            scopes,
+        )?),
         Err(_) => None,
     };
     let all = [
         ClaimSetView::from_claims(lang, "id-token", ("try-it-id-token", "try-it-id-token-words"), id_token),
         ClaimSetView::from_claims(lang, "userinfo", ("try-it-userinfo", "try-it-userinfo-words"), userinfo),
-        ClaimSetView::from_claims(lang, "access-token", ("try-it-access-token", "try-it-access-token-words"), access_token),
+        ClaimSetView::from_claims(
+            lang,
+            "access-token",
+            ("try-it-access-token", "try-it-access-token-words"),
+            access_token,
+        ),
     ];
     let requested = query.scopes.as_ref().map(ToString::to_string);
     let is_own = query.client.is_none() || !can_read_clients;

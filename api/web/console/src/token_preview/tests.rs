@@ -3,7 +3,7 @@
 use woad_identity::ClientId;
 use woad_identity::client::{ClientPatch, NewClient};
 
-use crate::testing::{PageExt, ConsoleFixture};
+use crate::testing::{ConsoleFixture, PageExt};
 
 /// The prefix of every JWT's first segment.
 const JWT_PREFIX: &str = "eyJ";
@@ -19,7 +19,11 @@ async fn any_user_previews_claims_without_a_client_and_no_token_is_shown() {
     let less = mira.get("/try?scope=openid").await;
     assert!(!less.contains_text("mira@example.org") && less.field_value("scope") == "openid");
     // She cannot grant a scope that gives administrative access to the organisation.
-    assert!(mira.get("/try?scope=openid+iam:admin.write").await.contains_text("It would not get this for you: iam:admin.write"));
+    assert!(
+        mira.get("/try?scope=openid+iam:admin.write")
+            .await
+            .contains_text("It would not get this for you: iam:admin.write")
+    );
     assert_eq!(mira.get("/try?scope=%22").await.status, 400);
 }
 
@@ -33,7 +37,8 @@ async fn client_preview_is_restricted_to_those_who_manage_the_client() {
         redirect_uris: Some(vec!["https://sky.example/cb".into()]),
         ..ClientPatch::default()
     };
-    fixture.insert_client("vo", &NewClient { id: ClientId::parse("sky").unwrap(), fields, dynamically_registered: false });
+    fixture
+        .insert_client("vo", &NewClient { id: ClientId::parse("sky").unwrap(), fields, dynamically_registered: false });
     let ada = fixture.browser("ada");
     let page = ada.get("/try?client=sky").await;
     assert!(page.contains_text("What Sky viewer learns when you sign in") && !page.text.contains(JWT_PREFIX));

@@ -14,19 +14,19 @@ use woad_identity::listing::ResourceId;
 use woad_identity::listing::users::UserListQuery;
 use woad_identity::text::{to_single_line, trim};
 use woad_identity::{GroupId, UserId};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::input::FormInput;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::input::FormInput;
 
 use super::bulk_action::{BulkAction, BulkActionKind};
 use super::bulk_confirm::{self, BulkPrompt};
-use super::filter::UserFilter;
 use super::bulk_run::{self, undo_memberships};
-use crate::groups::picker::{self, GroupSelection, GroupScope};
+use super::filter::UserFilter;
+use crate::groups::picker::{self, GroupScope, GroupSelection};
 
 /// The prefix of the checkbox names, which is followed by the user ID.
 const USER_PREFIX: &str = "person-";
@@ -114,9 +114,15 @@ pub(super) fn confirmation_token(kind: BulkActionKind, ids: &[ResourceId]) -> St
 
 /// Finds the selected users on whom the action would have an effect, starting after the ID `after`. Callers cannot
 /// suspend themselves.
-async fn find_targets(visitor: &AuthenticatedRequest, selection: &UserSelection, kind: BulkActionKind, after: Option<UserId>) -> Result<BulkTargets, PageError> {
+async fn find_targets(
+    visitor: &AuthenticatedRequest,
+    selection: &UserSelection,
+    kind: BulkActionKind,
+    after: Option<UserId>,
+) -> Result<BulkTargets, PageError> {
     let now_ms = super::cluster_time_ms(visitor).await?;
-    let permission = if matches!(selection, UserSelection::Matching(_)) { Permission::ReadUsers } else { Permission::SearchUsers };
+    let permission =
+        if matches!(selection, UserSelection::Matching(_)) { Permission::ReadUsers } else { Permission::SearchUsers };
     let targets = visitor.read_listings(permission, |reader, lists| {
         let mut query = match selection {
             UserSelection::Ids(ids) => UserListQuery { only_ids: Some(ids.clone()), ..UserListQuery::default() },
@@ -129,11 +135,14 @@ async fn find_targets(visitor: &AuthenticatedRequest, selection: &UserSelection,
             let matching = query.select_all(&lists.users);
             ids.extend(lists.users.rows(Some(&matching)).map(|(id, _)| id));
         }
-        ids.retain(|id| after.is_none_or(|after| *id > after.0) && (kind != BulkActionKind::Suspend || *id != visitor.user_id().0));
+        ids.retain(|id| {
+            after.is_none_or(|after| *id > after.0) && (kind != BulkActionKind::Suspend || *id != visitor.user_id().0)
+        });
         ids.sort_unstable();
         let mut names = Vec::new();
         for id in ids.iter().take(MAX_LISTED_NAMES) {
-            names.extend(reader.user(UserId(*id))?.map(|user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS)));
+            names
+                .extend(reader.user(UserId(*id))?.map(|user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS)));
         }
         Ok(BulkTargets { ids, names })
     });
@@ -141,25 +150,40 @@ async fn find_targets(visitor: &AuthenticatedRequest, selection: &UserSelection,
 }
 
 /// Parses the action and its argument from the form. The inner `Err` means that the argument still has to be asked for.
-async fn parse_action(visitor: &AuthenticatedRequest, kind: BulkActionKind, confirmed: bool) -> Result<Result<BulkAction, FormErrors>, PageError> {
+async fn parse_action(
+    visitor: &AuthenticatedRequest,
+    kind: BulkActionKind,
+    confirmed: bool,
+) -> Result<Result<BulkAction, FormErrors>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let argument = form.get("about");
     let group = argument.and_then(|id| GroupId::parse(id).ok());
-    let with_group = if kind == BulkActionKind::AddToGroup { BulkAction::AddToGroup } else { BulkAction::RemoveFromGroup };
+    let with_group =
+        if kind == BulkActionKind::AddToGroup { BulkAction::AddToGroup } else { BulkAction::RemoveFromGroup };
     Ok(match kind {
         BulkActionKind::Suspend => Ok(BulkAction::Suspend),
         BulkActionKind::Resume => Ok(BulkAction::Resume),
-        BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup if group.is_some() => group.map(with_group).ok_or_else(FormErrors::empty),
-        BulkActionKind::SetExpiry if argument.is_some() => argument.and_then(|ms| ms.parse().ok()).map(BulkAction::SetExpiry).ok_or_else(FormErrors::empty),
-        BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup | BulkActionKind::SetExpiry if !confirmed => Err(FormErrors::empty()),
-        BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup => match picker::parse_selection(visitor, GROUP, &GroupScope::managed(visitor).await?).await? {
-            GroupSelection::Group { id, .. } => Ok(with_group(id)),
-            GroupSelection::Empty => Err(FormErrors::single(GROUP, lang.text("people-need-group"))),
-            GroupSelection::Unknown => Err(FormErrors::single(GROUP, lang.text("tree-unknown"))),
-        },
+        BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup if group.is_some() => {
+            group.map(with_group).ok_or_else(FormErrors::empty)
+        }
+        BulkActionKind::SetExpiry if argument.is_some() => {
+            argument.and_then(|ms| ms.parse().ok()).map(BulkAction::SetExpiry).ok_or_else(FormErrors::empty)
+        }
+        BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup | BulkActionKind::SetExpiry if !confirmed => {
+            Err(FormErrors::empty())
+        }
+        BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup => {
+            match picker::parse_selection(visitor, GROUP, &GroupScope::managed(visitor).await?).await? {
+                GroupSelection::Group { id, .. } => Ok(with_group(id)),
+                GroupSelection::Empty => Err(FormErrors::single(GROUP, lang.text("people-need-group"))),
+                GroupSelection::Unknown => Err(FormErrors::single(GROUP, lang.text("tree-unknown"))),
+            }
+        }
         BulkActionKind::SetExpiry => match trim(form.get(DAY).unwrap_or_default()) {
             "" => Ok(BulkAction::SetExpiry(0)),
-            day => parse_end_of_day(day).map(BulkAction::SetExpiry).ok_or_else(|| FormErrors::single(DAY, lang.text("group-requests-no-day"))),
+            day => parse_end_of_day(day)
+                .map(BulkAction::SetExpiry)
+                .ok_or_else(|| FormErrors::single(DAY, lang.text("group-requests-no-day"))),
         },
     })
 }
@@ -200,7 +224,10 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let outcome = undo_memberships(&visitor, previous).await?;
         return visitor.redirect_with_outcome(&return_target.href(), outcome).await;
     }
-    let (selection, kind) = (UserSelection::from_form(form), BulkActionKind::from_form(form).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?);
+    let (selection, kind) = (
+        UserSelection::from_form(form),
+        BulkActionKind::from_form(form).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?,
+    );
     let after = form.get("from").and_then(|id| UserId::parse(id).ok());
     let targets = find_targets(&visitor, &selection, kind, after).await?;
     if targets.ids.is_empty() {
@@ -208,13 +235,29 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
     let confirmed = !visitor.is_redisplay() && visitor.has_confirmed(&targets.confirmation_token(kind));
     let action = match parse_action(&visitor, kind, confirmed).await? {
-        Ok(action) if confirmed || (!visitor.is_redisplay() && !bulk_confirm::is_needed(kind, targets.ids.len())) => action,
+        Ok(action) if confirmed || (!visitor.is_redisplay() && !bulk_confirm::is_needed(kind, targets.ids.len())) => {
+            action
+        }
         other => {
             let argument = form.get("about").map(str::to_owned);
             let inputs = if argument.is_some() { Vec::new() } else { build_inputs(&visitor, kind).await? };
             let errors = other.err().unwrap_or_default();
             let result = Vec::new();
-            return bulk_confirm::render(&visitor, BulkPrompt { kind, selection, back: return_target, found: targets, after, about: argument, inputs, faults: errors, progress: result }).await;
+            return bulk_confirm::render(
+                &visitor,
+                BulkPrompt {
+                    kind,
+                    selection,
+                    back: return_target,
+                    found: targets,
+                    after,
+                    about: argument,
+                    inputs,
+                    faults: errors,
+                    progress: result,
+                },
+            )
+            .await;
         }
     };
     let result = bulk_run::apply_to_all(&visitor, &targets.ids, action).await?;
@@ -223,8 +266,19 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if last.map(|id| id.0) != targets.ids.last().copied() {
         let targets = find_targets(&visitor, &selection, kind, last).await?;
         if !targets.ids.is_empty() {
-            let (argument, inputs, errors, result) = (Some(action.argument()), Vec::new(), FormErrors::empty(), outcome.words);
-            let prompt = BulkPrompt { kind, selection, back: return_target, found: targets, after: last, about: argument, inputs, faults: errors, progress: result };
+            let (argument, inputs, errors, result) =
+                (Some(action.argument()), Vec::new(), FormErrors::empty(), outcome.words);
+            let prompt = BulkPrompt {
+                kind,
+                selection,
+                back: return_target,
+                found: targets,
+                after: last,
+                about: argument,
+                inputs,
+                faults: errors,
+                progress: result,
+            };
             return bulk_confirm::render(&visitor, prompt).await;
         }
     }

@@ -5,9 +5,9 @@ use woad_http::Form;
 use woad_identity::access::{self, Permission};
 use woad_identity::group::{add_member, remove_member};
 use woad_identity::realm::Realms;
-use woad_identity::step::{self, TransactionStep, HandlerError};
+use woad_identity::step::{self, HandlerError, TransactionStep};
 use woad_identity::user::{self, Provenance, User, Users};
-use woad_identity::{Caller, TxResult, DomainError, GroupId, RealmId, UserId};
+use woad_identity::{Caller, DomainError, GroupId, RealmId, TxResult, UserId};
 
 use crate::groups::undo::{MembershipPeriods, load_memberships};
 
@@ -143,6 +143,10 @@ impl BulkAction {
         };
         let state = |user: &StoredRecord<Users>| (user.row.status, user.row.end_time_ms);
         let (Some(before), Some(after)) = (before, load(tx)?) else { return Ok(ActionEffect::Unchanged) };
-        Ok(if state(&before) == state(&after) { ActionEffect::Unchanged } else { ActionEffect::Account(inverse(&before.row)) })
+        Ok(if state(&before) == state(&after) {
+            ActionEffect::Unchanged
+        } else {
+            ActionEffect::Account(inverse(&before.row))
+        })
     }
 }

@@ -4,17 +4,17 @@ use askama::filters::Safe;
 use axum::response::Response;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
-use woad_ui::html::{message_with_html, isolate, plain};
+use woad_ui::html::{isolate, message_with_html, plain};
+use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::menu::MenuSection;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
+use super::bulk::{BulkTargets, MAX_LISTED_NAMES, ReturnTarget, UserSelection};
 use super::bulk_action::BulkActionKind;
-use super::bulk::{ReturnTarget, BulkTargets, MAX_LISTED_NAMES, UserSelection};
 
 /// The content of a confirmation page.
 pub(super) struct BulkPrompt {
@@ -74,7 +74,9 @@ fn describe_selection(lang: Lang, prompt: &BulkPrompt) -> Option<Safe<String>> {
     let BulkTargets { ids, names } = &prompt.found;
     match &prompt.selection {
         _ if ids.len() == 1 => None,
-        UserSelection::Matching(filter) => Some(plain(&lang.with("people-ask-all", "people", filter.describe_count(lang, Some(ids.len()))))),
+        UserSelection::Matching(filter) => {
+            Some(plain(&lang.with("people-ask-all", "people", filter.describe_count(lang, Some(ids.len())))))
+        }
         UserSelection::Ids(_) if ids.len() > MAX_LISTED_NAMES => None,
         UserSelection::Ids(_) => {
             let names: Vec<String> = names.iter().map(|name| isolate(name)).collect();
@@ -132,7 +134,9 @@ pub(super) async fn render(visitor: &AuthenticatedRequest, prompt: BulkPrompt) -
     fields.extend(prompt.selection.fields());
     fields.extend(prompt.back.fields());
     fields.extend(prompt.after.map(|id| ("from".to_owned(), id.to_string())));
-    fields.extend(prompt.about.map(|argument| ("about".to_owned(), argument)).filter(|(_, argument)| !argument.is_empty()));
+    fields.extend(
+        prompt.about.map(|argument| ("about".to_owned(), argument)).filter(|(_, argument)| !argument.is_empty()),
+    );
     let page = ConfirmationPrompt {
         title: format_for_users(lang, title_keys(prompt.kind), &prompt.found.names, count),
         words: paragraphs,

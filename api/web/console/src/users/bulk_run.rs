@@ -10,14 +10,14 @@ use woad_identity::access::Permission;
 use woad_identity::listing::ResourceId;
 use woad_identity::text::to_single_line;
 use woad_identity::{UserId, realm};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::bulk_action::{BulkAction, ActionEffect, BulkActionKind};
+use super::bulk::{MAX_LISTED_NAMES, MAX_NAME_CHARS, ReturnTarget, confirmation_token};
+use super::bulk_action::{ActionEffect, BulkAction, BulkActionKind};
 use super::bulk_confirm;
-use super::bulk::{ReturnTarget, MAX_NAME_CHARS, MAX_LISTED_NAMES, confirmation_token};
 use crate::groups::undo::{self, MembershipUndo};
 use crate::groups::{multiline_outcome, with_undo_fields};
 
@@ -66,15 +66,23 @@ pub(super) struct BulkActionSummary {
     last: Option<UserId>,
 }
 
-async fn apply_to_user(visitor: &AuthenticatedRequest, id: ResourceId, action: BulkAction) -> Result<Result<ActionEffect, SkipReason>, PageError> {
+async fn apply_to_user(
+    visitor: &AuthenticatedRequest,
+    id: ResourceId,
+    action: BulkAction,
+) -> Result<Result<ActionEffect, SkipReason>, PageError> {
     let request = visitor.page.call.context.store_request();
     let done = visitor.page.services.store.transact(&request, |tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else { return Err(AbortError::denied(PermissionDenial::CredentialInvalid)) };
+        let Some(realm) = realm::get(tx, visitor.realm())? else {
+            return Err(AbortError::denied(PermissionDenial::CredentialInvalid));
+        };
         action.apply(tx, &realm, UserId(id), &visitor.caller)
     });
     match done.await.map(|done| done.value) {
         Ok(done) => Ok(done.map_err(|failure| SkipReason::Rejected(failure.code))),
-        Err(StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => Ok(Err(SkipReason::Denied)),
+        Err(StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => {
+            Ok(Err(SkipReason::Denied))
+        }
         Err(error @ StoreError::Denied(PermissionDenial::CredentialInvalid)) => Err(visitor.page.store_error(error)),
         Err(StoreError::OutcomeUnknown { .. }) => Ok(Err(SkipReason::OutcomeUnknown)),
         Err(_) => Ok(Err(SkipReason::Unavailable)),
@@ -87,7 +95,10 @@ async fn load_names(visitor: &AuthenticatedRequest, ids: &[ResourceId]) -> Resul
         let reader = visitor.authorize_read(view, Permission::SearchUsers)?;
         let name = |id: &ResourceId| {
             let user = reader.user(UserId(*id))?;
-            Ok(user.map_or_else(|| UserId(*id).to_string(), |user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS)))
+            Ok(user.map_or_else(
+                || UserId(*id).to_string(),
+                |user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS),
+            ))
         };
         ids.iter().map(name).collect::<Result<Vec<String>, AbortError>>()
     });
@@ -95,7 +106,11 @@ async fn load_names(visitor: &AuthenticatedRequest, ids: &[ResourceId]) -> Resul
 }
 
 /// Applies the action to these users until the time limit is reached.
-pub(super) async fn apply_to_all(visitor: &AuthenticatedRequest, ids: &[ResourceId], action: BulkAction) -> Result<BulkActionSummary, PageError> {
+pub(super) async fn apply_to_all(
+    visitor: &AuthenticatedRequest,
+    ids: &[ResourceId],
+    action: BulkAction,
+) -> Result<BulkActionSummary, PageError> {
     let (started, mut done) = (Instant::now(), BulkActionSummary::default());
     for some in ids.chunks(CONCURRENCY) {
         let outcomes = join_all(some.iter().map(|id| apply_to_user(visitor, *id, action))).await;
@@ -136,12 +151,22 @@ impl BulkActionSummary {
 
     /// Builds the outcome: the number of changed users and the names of the skipped ones. It has an undo button if the
     /// undo data fits into a URL.
-    pub(super) async fn into_outcome(self, visitor: &AuthenticatedRequest, action: BulkAction, return_to: &ReturnTarget) -> Result<FlashMessage, PageError> {
+    pub(super) async fn into_outcome(
+        self,
+        visitor: &AuthenticatedRequest,
+        action: BulkAction,
+        return_to: &ReturnTarget,
+    ) -> Result<FlashMessage, PageError> {
         let (lang, changed, failure) = (visitor.lang(), self.changed.len(), self.refused.len());
         let mut all = Vec::new();
         if changed > 0 {
             let single: Vec<ResourceId> = self.changed.iter().filter(|_| changed == 1).map(|(id, _)| *id).collect();
-            all.push(bulk_confirm::format_for_users(lang, result_keys(action.kind()), &load_names(visitor, &single).await?, changed));
+            all.push(bulk_confirm::format_for_users(
+                lang,
+                result_keys(action.kind()),
+                &load_names(visitor, &single).await?,
+                changed,
+            ));
         } else if failure == 0 {
             all.push(lang.text("people-was-so"));
         }
@@ -180,17 +205,26 @@ impl BulkActionSummary {
 }
 
 /// Restores users' previous memberships, adding and removing them as needed.
-pub(super) async fn undo_memberships(visitor: &AuthenticatedRequest, previous: &str) -> Result<FlashMessage, PageError> {
+pub(super) async fn undo_memberships(
+    visitor: &AuthenticatedRequest,
+    previous: &str,
+) -> Result<FlashMessage, PageError> {
     let before = MembershipUndo::parse(previous).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
     let (lang, mut failure) = (visitor.lang(), 0_usize);
     for (user, previous) in before.by_user() {
-        let done =
-            visitor.transact(|tx| match undo::restore_memberships(tx, visitor.realm(), (user, &previous), &visitor.caller) {
-                Err(abort) if matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => {
+        let done = visitor.transact(|tx| {
+            match undo::restore_memberships(tx, visitor.realm(), (user, &previous), &visitor.caller) {
+                Err(abort)
+                    if matches!(
+                        abort.denial(),
+                        Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)
+                    ) =>
+                {
                     Ok(TxDecision::NoWrite(false))
                 }
                 decided => Ok(decided?.map(|done| done.is_ok())),
-            });
+            }
+        });
         failure += usize::from(!done.await?);
     }
     Ok(match failure {

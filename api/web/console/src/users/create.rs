@@ -4,24 +4,26 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::TxDecision;
-use woad_enrolment::forgotten_password;
 use woad_enrolment::email::LinkRandomness;
+use woad_enrolment::forgotten_password;
 use woad_enrolment::password_link;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::{self, Permission};
 use woad_identity::text::trim;
-use woad_identity::user::{self, CreateUserError, Email, NameParts, NewUser, Provenance, UserName, UserPatch, is_email};
+use woad_identity::user::{
+    self, CreateUserError, Email, NameParts, NewUser, Provenance, UserName, UserPatch, is_email,
+};
 use woad_identity::{UserId, realm};
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::input::{InputChoice, FormInput, InputKind};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 
 use super::detail::{href, show_link};
 
@@ -58,9 +60,13 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let shell = shell.await?;
     let line = |id: &str, key: &str| FormInput::single_line(id, lang.text(key), "off");
     let can_email = forgotten_password::is_available(&visitor.page.call.realm.row);
-    let show_choice = InputChoice { hint: lang.text("person-new-show-hint"), ..InputChoice::new(SHOW_LINK, lang.text("person-new-show")) };
+    let show_choice = InputChoice {
+        hint: lang.text("person-new-show-hint"),
+        ..InputChoice::new(SHOW_LINK, lang.text("person-new-show"))
+    };
     let delivery_choices = vec![InputChoice::new(BY_EMAIL, lang.text("person-new-mail")), show_choice];
-    let mut delivery = FormInput { typed: InputKind::Radio(delivery_choices), ..line(LINK, "person-new-link") }.with_submitted(form);
+    let mut delivery =
+        FormInput { typed: InputKind::Radio(delivery_choices), ..line(LINK, "person-new-link") }.with_submitted(form);
     if delivery.value.is_empty() {
         BY_EMAIL.clone_into(&mut delivery.value);
     }
@@ -169,7 +175,11 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let full_name = trim(&format!("{} {}", text(GIVEN), text(FAMILY))).to_owned();
     let email = Email { value: text(EMAIL).to_owned(), primary: true, verified: true, ..Email::default() };
     let fields = UserPatch {
-        name: Some(NameParts { given: text(GIVEN).to_owned(), family: text(FAMILY).to_owned(), ..NameParts::default() }),
+        name: Some(NameParts {
+            given: text(GIVEN).to_owned(),
+            family: text(FAMILY).to_owned(),
+            ..NameParts::default()
+        }),
         display_name: Some(full_name.clone()),
         emails: Some(vec![email]),
         ..UserPatch::default()

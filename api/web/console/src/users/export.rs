@@ -13,10 +13,10 @@ use time::format_description::well_known::Rfc3339;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
 use woad_identity::listing::users::{PageCursor, UserListQuery};
-use woad_identity::user::{NameParts, UserStatus, User};
+use woad_identity::user::{NameParts, User, UserStatus};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::csv;
 use woad_ui::error::PageError;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::filter::UserFilter;
 use super::list::apply_order;
@@ -49,7 +49,10 @@ fn csv_row(user: &User) -> String {
 }
 
 /// Returns the rows after a cursor, and the next cursor (`None` after the last batch).
-async fn read_batch(visitor: &AuthenticatedRequest, after: Option<PageCursor>) -> Result<(String, Option<PageCursor>), PageError> {
+async fn read_batch(
+    visitor: &AuthenticatedRequest,
+    after: Option<PageCursor>,
+) -> Result<(String, Option<PageCursor>), PageError> {
     let query = &visitor.page.call.query;
     let (filter, now_ms) = (UserFilter::from_form(query), super::cluster_time_ms(visitor).await?);
     let found = visitor.read_listings(Permission::ReadUsers, |reader, lists| {

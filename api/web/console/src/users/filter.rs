@@ -7,12 +7,12 @@ use woad_enrolment::lifecycle;
 use woad_http::Form;
 use woad_identity::access::ReadAccess;
 use woad_identity::listing::users::{MAX_COUNTED, UserListQuery};
-use woad_identity::listing::{ListField, ResourceId, RealmLists};
-use woad_identity::role::{RoleHolder, Role};
+use woad_identity::listing::{ListField, RealmLists, ResourceId};
+use woad_identity::role::{Role, RoleHolder};
 use woad_identity::text::trim;
 use woad_identity::user::Authority;
-use woad_ui::urls;
 use woad_ui::i18n::Lang;
+use woad_ui::urls;
 
 /// The number of role records read at once.
 const BATCH_SIZE: usize = 500;
@@ -73,13 +73,24 @@ impl UserFilter {
     }
 
     /// Converts the filter to a query on the in-memory lists. `now_ms` is cluster time.
-    pub(super) fn to_query(&self, reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, now_ms: u64) -> Result<UserListQuery, AbortError> {
-        let mut query = UserListQuery { terms: UserListQuery::parse_terms(&self.search), search_certificates: true, ..UserListQuery::default() };
+    pub(super) fn to_query(
+        &self,
+        reader: ReadAccess<'_, View<'_>>,
+        lists: &RealmLists,
+        now_ms: u64,
+    ) -> Result<UserListQuery, AbortError> {
+        let mut query = UserListQuery {
+            terms: UserListQuery::parse_terms(&self.search),
+            search_certificates: true,
+            ..UserListQuery::default()
+        };
         match self.category {
             UserCategory::All => {}
             UserCategory::Suspended => query.active = Some(false),
             UserCategory::WithRole => query.only_ids = Some(users_with_role(reader, lists)?),
-            UserCategory::Expiring => query = UserListQuery { terms: query.terms, search_certificates: true, ..expiring_query(now_ms) },
+            UserCategory::Expiring => {
+                query = UserListQuery { terms: query.terms, search_certificates: true, ..expiring_query(now_ms) }
+            }
         }
         Ok(query)
     }
@@ -105,7 +116,12 @@ impl UserFilter {
 /// Returns the query for users whose account expires so soon that they have been notified, earliest first.
 pub(crate) fn expiring_query(now_ms: u64) -> UserListQuery {
     let soon = u64::try_from(lifecycle::NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
-    UserListQuery { end_time_range: Some(now_ms..now_ms.saturating_add(soon)), active: Some(true), sort_by: ListField::EndTime, ..UserListQuery::default() }
+    UserListQuery {
+        end_time_range: Some(now_ms..now_ms.saturating_add(soon)),
+        active: Some(true),
+        sort_by: ListField::EndTime,
+        ..UserListQuery::default()
+    }
 }
 
 /// Formats a number of users. `number` is `None` if there are more than are counted.

@@ -12,17 +12,17 @@ use woad_identity::access::Permission;
 use woad_identity::listing::ListField;
 use woad_identity::listing::users::{self, UserListQuery};
 use woad_identity::user::{self, Users};
-use woad_ui::error::PageError;
-use woad_ui::menu::MenuSection;
-use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::pagination::{self, Pagination};
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::{urls, page};
+use woad_ui::error::PageError;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::pagination::{self, Pagination};
+use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::{page, urls};
 
 use super::bulk_action::BulkActionKind;
-use super::filter::{UserFilter, UserCategory};
+use super::filter::{UserCategory, UserFilter};
 use super::{bulk_confirm, export, roles};
 
 /// The sort orders: name in the query string, field, whether it is reversed, and the message key for the label.
@@ -85,7 +85,12 @@ struct UserRow {
 }
 
 impl UserRow {
-    fn from_user(lang: Lang, user: &StoredRecord<Users>, (category, now_ms): (UserCategory, u64), roles: Vec<String>) -> Self {
+    fn from_user(
+        lang: Lang,
+        user: &StoredRecord<Users>,
+        (category, now_ms): (UserCategory, u64),
+        roles: Vec<String>,
+    ) -> Self {
         let row = &user.row;
         let is_suspended = row.status().is_ok_and(|status| status == user::UserStatus::Suspended);
         let mut notes = roles;
@@ -124,7 +129,10 @@ fn available_actions(lang: Lang, permissions: &UserListPermissions) -> Vec<(&'st
         (BulkActionKind::Suspend, permissions.changes),
         (BulkActionKind::Resume, permissions.changes),
     ];
-    all.into_iter().filter(|(_, allowed)| *allowed).map(|(kind, _)| (kind.name(), lang.text(bulk_confirm::label_key(kind)))).collect()
+    all.into_iter()
+        .filter(|(_, allowed)| *allowed)
+        .map(|(kind, _)| (kind.name(), lang.text(bulk_confirm::label_key(kind))))
+        .collect()
 }
 
 /// Renders the user list, or returns it as CSV.
@@ -150,10 +158,19 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let actions = available_actions(lang, &permissions);
     let is_selecting = call.query.has("choose") && !actions.is_empty();
-    let rows = if is_selecting { pagination::page_size(call).min(pagination::MAX_SELECTABLE_ROWS) } else { pagination::page_size(call) };
+    let rows = if is_selecting {
+        pagination::page_size(call).min(pagination::MAX_SELECTABLE_ROWS)
+    } else {
+        pagination::page_size(call)
+    };
     let found = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
         let query = apply_order(filter.to_query(reader, lists, now_ms)?, &call.query);
-        let query = UserListQuery { search_certificates: permissions.reads, summary_only: reader.is_summary_only(), page_size: rows, ..query };
+        let query = UserListQuery {
+            search_certificates: permissions.reads,
+            summary_only: reader.is_summary_only(),
+            page_size: rows,
+            ..query
+        };
         let page = query.fetch_page(&lists.users);
         let mut page_rows = Vec::with_capacity(page.ids.len());
         for id in &page.ids {
@@ -189,11 +206,14 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         filters: UserCategory::ALL
             .into_iter()
             .filter(|_| permissions.reads)
-            .map(|(category, name, key)| (urls::with_parameters(call, &[("only", name)]), lang.text(key), category == filter.category))
+            .map(|(category, name, key)| {
+                (urls::with_parameters(call, &[("only", name)]), lang.text(key), category == filter.category)
+            })
             .collect(),
         orders: ORDERS.into_iter().filter(|_| page_rows.len() > 1).map(tab).collect(),
         count: filter.describe_count(lang, number),
-        choose: (!is_selecting && !actions.is_empty() && !page_rows.is_empty()).then(|| urls::with_parameters(call, &[("choose", "true")])),
+        choose: (!is_selecting && !actions.is_empty() && !page_rows.is_empty())
+            .then(|| urls::with_parameters(call, &[("choose", "true")])),
         paging: if permissions.reads && !page_rows.is_empty() { paging.with_csv(call) } else { paging },
         rows: page_rows,
         boxes: selection_form,

@@ -1,24 +1,24 @@
 //! `/people`: the user list, bulk actions, and a page for each user.
 
+mod bulk;
 mod bulk_action;
 mod bulk_confirm;
+mod bulk_run;
+mod create;
+mod detail;
 mod export;
 pub(crate) mod filter;
 mod list;
-mod create;
-mod detail;
 mod profile;
 mod roles;
-mod bulk_run;
-mod bulk;
 
 #[cfg(test)]
 mod tests;
 
 use raft_store_core::Read as _;
 use woad_http::{Route, Services};
-use woad_ui::error::PageError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![

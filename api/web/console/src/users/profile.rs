@@ -12,18 +12,18 @@ use woad_http::{Form, Services};
 use woad_identity::access::Permission;
 use woad_identity::realm::{self, ProfileField, ProfileFields};
 use woad_identity::user::{self, Email, Provenance, UpdateUserError, User, UserPatch, Users};
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::input::{FormInput, InputKind};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
 use woad_ui::field_change::FieldChange;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 
-use super::detail::{href, user_label, load_user};
+use super::detail::{href, load_user, user_label};
 
 /// A field of the profile form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -167,7 +167,13 @@ struct EditProfilePage {
     faults: FormErrors,
 }
 
-fn build_input(lang: Lang, (field, id, key): (ProfileInput, &str, &str), user: &User, form: &Form, errors: &FormErrors) -> FormInput {
+fn build_input(
+    lang: Lang,
+    (field, id, key): (ProfileInput, &str, &str),
+    user: &User,
+    form: &Form,
+    errors: &FormErrors,
+) -> FormInput {
     let current = field.value(user);
     let stored = FormInput { max: 1024, ..FormInput::from_stored(id, lang.text(key), &current) };
     let typed = match field {
@@ -186,7 +192,11 @@ fn build_input(lang: Lang, (field, id, key): (ProfileInput, &str, &str), user: &
     input
 }
 
-async fn render(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, errors: FormErrors) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    user: &StoredRecord<Users>,
+    errors: FormErrors,
+) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let shell = visitor.read(|view| visitor.shell(view, MenuSection::Users)).await?;
     let inputs = |fields: &[(ProfileInput, &str, &str)]| {
@@ -233,13 +243,17 @@ fn to_form_errors(lang: Lang, error: UpdateUserError) -> FormErrors {
     let (field, key) = match error {
         UpdateUserError::NameTaken => ("user-name", "person-name-taken"),
         UpdateUserError::ManagedBySource(owned) => {
-            let found = PRIMARY_FIELDS.into_iter().chain(COLLAPSED_FIELDS).find(|(field, ..)| field.scim_name() == owned.0);
+            let found =
+                PRIMARY_FIELDS.into_iter().chain(COLLAPSED_FIELDS).find(|(field, ..)| field.scim_name() == owned.0);
             (found.map_or("user-name", |(_, id, _)| id), "idm-owned")
         }
         UpdateUserError::Erased => ("user-name", "person-not-erased"),
         UpdateUserError::EmailTaken => ("email", "person-email-taken"),
         UpdateUserError::Invalid(invalid) => {
-            let found = PRIMARY_FIELDS.into_iter().chain(COLLAPSED_FIELDS).find(|(field, ..)| field.scim_name() == invalid.field);
+            let found = PRIMARY_FIELDS
+                .into_iter()
+                .chain(COLLAPSED_FIELDS)
+                .find(|(field, ..)| field.scim_name() == invalid.field);
             (found.map_or("user-name", |(_, id, _)| id), "register-wrong")
         }
         UpdateUserError::NotFound | UpdateUserError::RevisionMismatch | UpdateUserError::LastAdministrator => {
@@ -279,7 +293,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(result.map(|result| result.map(drop).map_err(|error| to_form_errors(lang, error))))
     });
     match result.await? {
-        Ok(()) => visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("person-done-profile"))).await,
+        Ok(()) => {
+            visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("person-done-profile"))).await
+        }
         Err(errors) => {
             // Reload the user, whom another administrator may have changed.
             let current = visitor.read(|view| visitor.authorize_read(view, Permission::ReadUser(id))?.user(id)).await?;

@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
-use woad_identity::group::{self, NewGroup, MembershipPeriod};
+use woad_identity::group::{self, MembershipPeriod, NewGroup};
 use woad_identity::outbox::{self, MessageKind, MessageState};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::role::{self, RoleHolder, Role};
-use woad_identity::user::{self, Provenance, UserStatus, User, UserPatch};
+use woad_identity::role::{self, Role, RoleHolder};
+use woad_identity::user::{self, Provenance, User, UserPatch, UserStatus};
 use woad_identity::{Caller, GroupId, UserId};
 
-use crate::testing::{ADA, TestResponse, BEN, Browser, MIRA, PageExt, ConsoleFixture, vo};
+use crate::testing::{ADA, BEN, Browser, ConsoleFixture, MIRA, PageExt, TestResponse, vo};
 
 const ATLAS: GroupId = GroupId([0xa7; 16]);
 /// A day in 2028.
@@ -67,10 +67,18 @@ async fn removing_member_keeps_user_and_group_and_undo_restores_expiry() {
     join_atlas(&fixture, MIRA, Some(MembershipPeriod { starts_ms: 0, ends_ms: END_MS }));
     let ada = fixture.browser("ada");
     let user_page = ada.get(&user_url(MIRA)).await;
-    assert!(user_page.contains_text("Remove from atlas") && !user_page.contains_text("Delete atlas"), "{}", user_page.text);
+    assert!(
+        user_page.contains_text("Remove from atlas") && !user_page.contains_text("Delete atlas"),
+        "{}",
+        user_page.text
+    );
     let left = ada.submit_form_to(&user_url(MIRA), &user_page, "/people", &[]).await;
     let result_page = follow_redirect(&ada, &left).await;
-    assert!(result_page.contains_text("Mira has left the group.") && result_page.contains_text("In no group."), "{}", result_page.text);
+    assert!(
+        result_page.contains_text("Mira has left the group.") && result_page.contains_text("In no group."),
+        "{}",
+        result_page.text
+    );
     assert_eq!(membership_expiry(&fixture, MIRA), None);
     assert!(is_active(&fixture, MIRA) && fixture.read_as_system(|reader| reader.group(ATLAS)).is_some());
     let back = ada.submit_form_to(left.location(), &result_page, "/people", &[]).await;
@@ -90,9 +98,17 @@ async fn user_in_many_groups_gets_one_remove_button_that_asks_for_the_group() {
     }
     let ada = fixture.browser("ada");
     let user_page = ada.get(&user_url(MIRA)).await;
-    assert!(user_page.contains_text("shift-149") && !user_page.contains_text("Remove from atlas"), "{}", user_page.text);
+    assert!(
+        user_page.contains_text("shift-149") && !user_page.contains_text("Remove from atlas"),
+        "{}",
+        user_page.text
+    );
     let prompt = ada.submit_form_to(&user_url(MIRA), &user_page, "/people", &[("act", "leave")]).await;
-    assert!(prompt.contains_text("Take Mira out of a group?") && membership_expiry(&fixture, MIRA).is_some(), "{}", prompt.text);
+    assert!(
+        prompt.contains_text("Take Mira out of a group?") && membership_expiry(&fixture, MIRA).is_some(),
+        "{}",
+        prompt.text
+    );
     let left = ada.submit_form_to("/people", &prompt, "/people", &[("group", "atlas")]).await;
     assert!(follow_redirect(&ada, &left).await.contains_text("Mira has left the group."));
     assert_eq!(membership_expiry(&fixture, MIRA), None);
@@ -119,7 +135,11 @@ async fn bulk_action_on_all_matches_is_confirmed_again_when_they_change() {
     let ada = fixture.browser("ada");
     let url = "/people?search=KAI&rows=10&choose=true";
     let list = ada.get(url).await;
-    assert!(list.contains_text("12 people, with “KAI”") && list.contains_text("All that the list finds: 12 people"), "{}", list.text);
+    assert!(
+        list.contains_text("12 people, with “KAI”") && list.contains_text("All that the list finds: 12 people"),
+        "{}",
+        list.text
+    );
     let nobody = ada.submit_form_to(url, &list, "/people", &[("act", "suspend")]).await;
     assert!(follow_redirect(&ada, &nobody).await.contains_text("Nobody was chosen, and nothing was done."));
     let prompt = ada.submit_form_to(url, &list, "/people", &[("act", "suspend"), ("all", "true")]).await;
@@ -164,7 +184,11 @@ async fn profile_form_updates_only_changed_fields() {
     let row = load_user(&fixture, MIRA);
     assert_eq!((row.name.unwrap().given.as_str(), row.emails[0].value.as_str()), ("Mirabel", "mira@lab.example"));
     let clash = other.submit_form(&form, &third, &all("Miriam", "mira@example.org")).await;
-    assert!(clash.status == 400 && clash.contains_text("Somebody else wrote “Mirabel” here meanwhile."), "{}", clash.text);
+    assert!(
+        clash.status == 400 && clash.contains_text("Somebody else wrote “Mirabel” here meanwhile."),
+        "{}",
+        clash.text
+    );
     assert_eq!(clash.field_value("given"), "Miriam");
     let kept = other.submit_form(&form, &clash, &all("Miriam", "mira@lab.example")).await;
     assert_eq!(kept.status, 303, "{}", kept.text);
@@ -184,7 +208,12 @@ async fn skipped_users_are_named_and_resubmitting_repeats_nothing() {
     assert!(prompt.contains_text("Suspend 2 people?") && prompt.contains_text("Mira"), "{}", prompt.text);
     let result = ben.submit_form_to("/people", &prompt, "/people", &[]).await;
     let result_page = follow_redirect(&ben, &result).await;
-    assert!(result_page.contains_text("Mira is suspended.") && result_page.contains_text("Ada: you may not do this for them."), "{}", result_page.text);
+    assert!(
+        result_page.contains_text("Mira is suspended.")
+            && result_page.contains_text("Ada: you may not do this for them."),
+        "{}",
+        result_page.text
+    );
     assert!(!is_active(&fixture, MIRA) && is_active(&fixture, ADA));
     let revision = fixture.revision();
     let twice = ben.submit_form_to("/people", &prompt, "/people", &[]).await;
@@ -199,12 +228,16 @@ async fn user_page_shows_only_that_users_data() {
     let ada = fixture.browser("ada");
     let (mira, own) = (ada.get(&user_url(MIRA)).await, ada.get(&user_url(ADA)).await);
     assert!(
-        mira.contains_text("mira@example.org") && mira.contains_text("In no group.") && !mira.contains_text("Administrator</bdi>"),
+        mira.contains_text("mira@example.org")
+            && mira.contains_text("In no group.")
+            && !mira.contains_text("Administrator</bdi>"),
         "{}",
         mira.text
     );
     assert!(
-        own.contains_text("ada@example.org") && own.contains_text("Remove from atlas") && own.contains_text("Administrator</bdi>"),
+        own.contains_text("ada@example.org")
+            && own.contains_text("Remove from atlas")
+            && own.contains_text("Administrator</bdi>"),
         "{}",
         own.text
     );
@@ -223,7 +256,13 @@ async fn outcome_persists_and_can_be_undone_later() {
     assert!(!is_active(&fixture, MIRA));
     fixture.advance_time(Duration::from_secs(300));
     let result_page = follow_redirect(&ada, &result).await;
-    assert!(result_page.contains_text("Mira is suspended.") && result_page.contains_text("Undo") && result_page.contains_text("Suspended since"), "{}", result_page.text);
+    assert!(
+        result_page.contains_text("Mira is suspended.")
+            && result_page.contains_text("Undo")
+            && result_page.contains_text("Suspended since"),
+        "{}",
+        result_page.text
+    );
     let back = ada.submit_form_to(result.location(), &result_page, "/people", &[]).await;
     assert!(follow_redirect(&ada, &back).await.contains_text("Mira can sign in again."));
     assert!(is_active(&fixture, MIRA));
@@ -253,10 +292,20 @@ async fn group_manager_sees_names_and_adds_users_to_group() {
     fixture.run_operation(|tx| group::add_manager(tx, &vo(), ATLAS, BEN, &Caller::system()));
     let ben = fixture.browser("ben");
     let list = ben.get("/people?only=suspended").await;
-    assert!(list.contains_text("3 people") && list.contains_text("Mira") && !list.contains_text("mira@example.org"), "{}", list.text);
+    assert!(
+        list.contains_text("3 people") && list.contains_text("Mira") && !list.contains_text("mira@example.org"),
+        "{}",
+        list.text
+    );
     assert_eq!(ben.get("/people?as=csv").await.status, 403);
     let user_page = ben.get(&user_url(MIRA)).await;
-    assert!(user_page.contains_text("Mira") && !user_page.contains_text("mira@example.org") && !user_page.contains_text("Suspend"), "{}", user_page.text);
+    assert!(
+        user_page.contains_text("Mira")
+            && !user_page.contains_text("mira@example.org")
+            && !user_page.contains_text("Suspend"),
+        "{}",
+        user_page.text
+    );
     let prompt = ben.submit_form_to(&user_url(MIRA), &user_page, "/people", &[]).await;
     assert!(prompt.contains_text("Which group does Mira join?") && prompt.contains_text("atlas"), "{}", prompt.text);
     let result = ben.submit_form_to("/people", &prompt, "/people", &[("group", "atlas")]).await;
@@ -303,7 +352,8 @@ async fn user_details_are_added_and_removed_on_user_page() {
     }
     let prompt = ada.submit_form_to(&user_url(MIRA), &user_page, &user_url(MIRA), &[("act", "delete")]).await;
     assert!(
-        prompt.contains_text("Delete the account of Mira?") && prompt.contains_text("2 certificates, keys and logins go."),
+        prompt.contains_text("Delete the account of Mira?")
+            && prompt.contains_text("2 certificates, keys and logins go."),
         "{}",
         prompt.text
     );
@@ -321,11 +371,17 @@ async fn password_links_are_emailed_if_realm_sends_email() {
     let ada = fixture.browser("ada");
     let fields = [("given", "Eva"), ("family", "Lund"), ("email", "eva@lab.example"), ("link", "mail")];
     let created = ada.open_and_submit("/people/new", &fields).await;
-    assert!(follow_redirect(&ada, &created).await.contains_text("The link for a password was sent to eva@lab.example."));
+    assert!(
+        follow_redirect(&ada, &created).await.contains_text("The link for a password was sent to eva@lab.example.")
+    );
     let user_page = ada.get(&user_url(MIRA)).await;
     let mailed = ada.submit_form_to(&user_url(MIRA), &user_page, &user_url(MIRA), &[("act", "mail-link")]).await;
-    assert!(follow_redirect(&ada, &mailed).await.contains_text("A link for a new password was sent to mira@example.org."));
-    let waiting = fixture.memory.with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &Caller::system()));
+    assert!(
+        follow_redirect(&ada, &mailed).await.contains_text("A link for a new password was sent to mira@example.org.")
+    );
+    let waiting = fixture
+        .memory
+        .with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &Caller::system()));
     let mut about: Vec<(String, String)> =
         waiting.unwrap().into_iter().map(|email| (email.row.to, email.row.about)).collect();
     about.sort();

@@ -3,16 +3,16 @@
 
 use axum::response::Response;
 use raft_store_core::TxDecision;
-use woad_enrolment::email_change::{self, RequestEmailChangeError, ConfirmEmailChangeError, PendingEmailChange};
+use woad_enrolment::email_change::{self, ConfirmEmailChangeError, PendingEmailChange, RequestEmailChangeError};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::realm;
 use woad_identity::text::trim;
 use woad_identity::user::limits;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::flash::FlashMessage;
+use woad_ui::menu::MenuSection;
 
 use super::recent_login;
 use crate::error::PageError;
@@ -97,7 +97,9 @@ fn link_secret(visitor: &AuthenticatedRequest) -> &str {
 
 /// Loads the email change that the link refers to, if the link is valid. A user who is signed in to another account is
 /// redirected with a message.
-async fn load_pending_change(visitor: &AuthenticatedRequest) -> Result<Result<PendingEmailChange, Response>, PageError> {
+async fn load_pending_change(
+    visitor: &AuthenticatedRequest,
+) -> Result<Result<PendingEmailChange, Response>, PageError> {
     let found = visitor.read(|view| email_change::validate_link(view, visitor.realm(), link_secret(visitor))).await?;
     let change = found.ok_or_else(|| visitor.page.fail(PageErrorKind::InvalidLink))?;
     if change.user_id == visitor.user_id() {

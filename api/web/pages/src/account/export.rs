@@ -25,6 +25,8 @@ pub(crate) async fn download_data(services: Services, call: PageCall) -> Result<
     let (subject, caller) = ((&visit.call.realm.key, session.user().key.1), visit.call.caller(Some(&session)));
     let export = export_user_data(store, &request, subject, &caller).await.map_err(|error| visit.store_error(error))?;
     // The user may have been deleted in the meantime.
-    Ok(export
-        .map_or_else(|| page::see_other("/login"), |data| ([(CONTENT_DISPOSITION, ATTACHMENT)], Json(data)).into_response()))
+    Ok(export.map_or_else(
+        || page::see_other("/login"),
+        |data| ([(CONTENT_DISPOSITION, ATTACHMENT)], Json(data)).into_response(),
+    ))
 }

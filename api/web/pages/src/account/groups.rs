@@ -12,19 +12,19 @@ use woad_http::page::PageCall;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
 use woad_identity::group_request::GroupRequestState;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::pagination::{Pagination, row_range};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::flash::FlashMessage;
+use woad_ui::menu::MenuSection;
+use woad_ui::pagination::{Pagination, row_range};
 
-use super::join_group::{GROUP, NOTES, suggest_groups, request_membership, withdraw};
+use super::join_group::{GROUP, NOTES, request_membership, suggest_groups, withdraw};
 use super::leave_group::leave;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::input::{FormInput, InputKind};
-use crate::time_format::{self, FormattedTime};
-use crate::page;
 use crate::layout::PageLayout;
+use crate::page;
+use crate::time_format::{self, FormattedTime};
 
 /// The maximum number of requests that the page lists.
 const MAX_LISTED_REQUESTS: usize = 20;
@@ -102,7 +102,11 @@ pub(super) async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -
     Ok(page::render_console(status, &OwnGroupsPage { shell, faults: errors, ..template }))
 }
 
-fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, errors: &FormErrors) -> Result<OwnGroupsPage, AbortError> {
+fn build_page(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    errors: &FormErrors,
+) -> Result<OwnGroupsPage, AbortError> {
     let (lang, call) = (visitor.lang(), &visitor.page.call);
     let submitted = |name: &str| call.form.get(name).or_else(|| call.query.get(name)).unwrap_or_default().to_owned();
     let request = |item: group_request::ResolvedGroupRequest| OwnRequestRow {
@@ -128,7 +132,10 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, errors: &FormErro
     Ok(OwnGroupsPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         by: visitor.user_id().to_string(),
-        shell: PageLayout { outcome: shell.outcome.or_else(|| message_key.map(|key| FlashMessage::success(lang.text(key)))), ..shell },
+        shell: PageLayout {
+            outcome: shell.outcome.or_else(|| message_key.map(|key| FlashMessage::success(lang.text(key)))),
+            ..shell
+        },
         faults: FormErrors::empty(),
         ending: groups.iter().any(|group| group.until.is_some()),
         paging: Pagination::new(lang, call, groups.len()),

@@ -3,8 +3,8 @@
 use raft_store_core::Timestamp;
 use woad_identity::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, User};
 
-use crate::time_format::{self, FormattedTime};
 use crate::i18n::Lang;
+use crate::time_format::{self, FormattedTime};
 
 /// How long before a certificate expires its owner is warned, in seconds.
 const EXPIRY_WARNING_SECONDS: u64 = 30 * 24 * 3600;
@@ -68,7 +68,8 @@ fn certificate_row(lang: Lang, identity: &Certificate, has_several: bool, now: T
         Some(_) => None,
     });
     // Use the slash-separated form that grid tools print.
-    let readable = |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
+    let readable =
+        |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
     let subject = readable(&identity.subject);
     IdentityRow {
         kind: lang.text("account-identity-certificate"),
@@ -93,7 +94,10 @@ fn ssh_key_row(lang: Lang, identity: &SshKey, has_several: bool) -> IdentityRow 
         kind: lang.text("account-identity-ssh-key"),
         name: label_or(&identity.label, algorithm),
         primary: has_several && identity.primary,
-        facts: vec![(lang.text("account-identity-fingerprint"), format!("{algorithm} SHA256:{}", identity.fingerprint))],
+        facts: vec![(
+            lang.text("account-identity-fingerprint"),
+            format!("{algorithm} SHA256:{}", identity.fingerprint),
+        )],
         since: time_format::format_date(lang, identity.created_ms),
         ends: None,
         warning: None,

@@ -22,7 +22,11 @@ const MAX_SCANNED_GROUPS: usize = 5_000;
 const SCAN_BATCH_SIZE: usize = 500;
 
 /// Suggests groups whose own names contain the last segment of the entered name.
-pub(super) fn suggest_groups(visitor: &AuthenticatedRequest, view: &View<'_>, entered: &str) -> Result<Vec<(String, String)>, AbortError> {
+pub(super) fn suggest_groups(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    entered: &str,
+) -> Result<Vec<(String, String)>, AbortError> {
     let needle = fold::group_name(entered.rsplit('/').find(|part| !part.is_empty()).unwrap_or_default());
     let access = visitor.authorize_read(view, Permission::ReadGroups)?;
     let (mut found, mut after, mut scanned) = (Vec::new(), None, 0);
@@ -70,7 +74,9 @@ pub(super) async fn request_membership(visitor: &AuthenticatedRequest) -> Result
     let (notes, id) = (form.get(NOTES).unwrap_or_default(), RequestId::from_random(visitor.page.random()?));
     let result = visitor.transact(|tx| {
         let reject = |error| Ok(TxDecision::NoWrite(Err(error)));
-        let Some(realm) = realm::get(tx, visitor.realm())? else { return reject(CreateGroupRequestError::GroupNotFound) };
+        let Some(realm) = realm::get(tx, visitor.realm())? else {
+            return reject(CreateGroupRequestError::GroupNotFound);
+        };
         let group = access::authorize_read(tx, &realm.key, caller, Permission::ReadGroups)?.group_by_full_name(name)?;
         let Some(group) = group else { return reject(CreateGroupRequestError::GroupNotFound) };
         Ok(group_request::create_request(tx, &realm, group.key.1, notes, id, caller)?.map(|result| result.map(drop)))

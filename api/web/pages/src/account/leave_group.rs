@@ -11,10 +11,10 @@ use woad_http::UnavailableError;
 use woad_http::page::PageErrorKind;
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::flash::FlashMessage;
+use woad_ui::menu::MenuSection;
 
 use crate::error::PageError;
 use crate::html::plain;
@@ -38,7 +38,9 @@ async fn groups_free_of_cedar_denials(visitor: &AuthenticatedRequest) -> Result<
 pub(super) async fn leave(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, PageError> {
     let id = GroupId::parse(id).map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
     let (lang, user_id) = (visitor.lang(), visitor.user_id());
-    let groups = visitor.read(|view| visitor.authorize_read(view, Permission::ManageSessions(user_id))?.user_groups(user_id)).await?;
+    let groups = visitor
+        .read(|view| visitor.authorize_read(view, Permission::ManageSessions(user_id))?.user_groups(user_id))
+        .await?;
     // A user who has already left, perhaps in another window, is sent to the current list.
     let Some(group) = groups.iter().find(|group| group.id == id) else { return Ok(page::see_other("/account/groups")) };
     let name = group.full_name.as_str();
@@ -63,7 +65,11 @@ pub(super) async fn leave(visitor: &AuthenticatedRequest, id: &str) -> Result<Re
         let subgroup_warning = (subgroups > 0).then(|| lang.with("groups-leave-below", "count", subgroups));
         let prompt = ConfirmationPrompt {
             title: lang.with("groups-leave-title", "group", name),
-            words: [Some(lang.text("groups-leave-words")), subgroup_warning].iter().flatten().map(|text| plain(text)).collect(),
+            words: [Some(lang.text("groups-leave-words")), subgroup_warning]
+                .iter()
+                .flatten()
+                .map(|text| plain(text))
+                .collect(),
             submit: lang.text("groups-leave-submit"),
             action: "/account/groups".to_owned(),
             fields: vec![("leave".to_owned(), id.to_string())],
@@ -73,5 +79,7 @@ pub(super) async fn leave(visitor: &AuthenticatedRequest, id: &str) -> Result<Re
         };
         return visitor.render_confirmation(MenuSection::OwnGroups, prompt).await;
     }
-    visitor.redirect_with_outcome("/account/groups", FlashMessage::success(lang.with("groups-left", "group", name))).await
+    visitor
+        .redirect_with_outcome("/account/groups", FlashMessage::success(lang.with("groups-left", "group", name)))
+        .await
 }

@@ -8,14 +8,14 @@ use woad_http::{Services, cookie};
 use woad_identity::access;
 use woad_identity::user::{self, LinkedIdentity, UnlinkOwnIdentityError};
 use woad_identity_sources::provider::{self, UnlinkedIdentity};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::flash::FlashMessage;
+use woad_ui::menu::MenuSection;
 
 use crate::error::PageError;
 use crate::html::{message_with_text, message_with_two_texts};
-use crate::{login_redirect, login, page};
+use crate::{login, login_redirect, page};
 
 const ISSUER: &str = "issuer";
 const SUBJECT: &str = "subject";
@@ -26,7 +26,8 @@ const LINK_PATH: &str = "/account/logins/link";
 /// recently must do so again first: a session left open must not be enough to gain permanent access.
 async fn load_unlinked_identity(visitor: &AuthenticatedRequest) -> Result<UnlinkedIdentity, PageError> {
     let visit = &visitor.page;
-    let (identity, now) = visitor.read(|view| Ok((login::provider::read_unlinked_identity(visit, view)?, view.now()))).await?;
+    let (identity, now) =
+        visitor.read(|view| Ok((login::provider::read_unlinked_identity(visit, view)?, view.now()))).await?;
     let identity = identity.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
     if !access::can_add_credential(&visitor.session, now, false) {
         let continuation = login_redirect::create_continuation(visit, LINK_PATH).await?;
@@ -35,7 +36,10 @@ async fn load_unlinked_identity(visitor: &AuthenticatedRequest) -> Result<Unlink
     Ok(identity)
 }
 
-async fn render_link_confirmation(visitor: &AuthenticatedRequest, identity: &UnlinkedIdentity) -> Result<Response, PageError> {
+async fn render_link_confirmation(
+    visitor: &AuthenticatedRequest,
+    identity: &UnlinkedIdentity,
+) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let prompt = ConfirmationPrompt {
         title: lang.with("provider-link-title", "provider", identity.provider.as_str()),
@@ -67,10 +71,11 @@ pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response,
     if visitor.is_redisplay() || !visitor.has_confirmed(&identity.to_linked_identity().subject) {
         return render_link_confirmation(&visitor, &identity).await;
     }
-    let outcome = match visitor.transact(|tx| provider::link_to_caller(tx, visitor.realm(), &identity, &visitor.caller)).await? {
-        Ok(()) => FlashMessage::success(lang.with("provider-linked", "provider", identity.provider.as_str())),
-        Err(_) => FlashMessage::failure(lang.with("provider-not-linked", "provider", identity.provider.as_str())),
-    };
+    let outcome =
+        match visitor.transact(|tx| provider::link_to_caller(tx, visitor.realm(), &identity, &visitor.caller)).await? {
+            Ok(()) => FlashMessage::success(lang.with("provider-linked", "provider", identity.provider.as_str())),
+            Err(_) => FlashMessage::failure(lang.with("provider-not-linked", "provider", identity.provider.as_str())),
+        };
     let mut response = visitor.redirect_with_outcome("/account", outcome).await?;
     response.headers_mut().extend(cookie::UNLINKED_IDENTITY.clear().map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)
@@ -81,7 +86,8 @@ pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response,
 pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let submitted = |name: &str| visitor.form().get(name).unwrap_or_default();
-    let is_selected = |linked: &&LinkedIdentity| linked.issuer == submitted(ISSUER) && linked.subject == submitted(SUBJECT);
+    let is_selected =
+        |linked: &&LinkedIdentity| linked.issuer == submitted(ISSUER) && linked.subject == submitted(SUBJECT);
     let Some(login) = visitor.session.user().row.linked.iter().find(is_selected) else {
         return Ok(page::see_other("/account"));
     };

@@ -2,26 +2,26 @@
 //! page.
 
 mod consents;
-mod export;
 mod email;
+mod export;
 mod groups;
 mod identities;
 mod join_group;
 mod leave_group;
 mod linked_accounts;
 mod password;
-mod summary;
 mod profile;
 mod recent_login;
 mod sessions;
 mod show;
 mod ssh_keys;
+mod summary;
 
 pub(crate) use consents::remove as remove_approval;
-pub(crate) use export::download_data;
 pub(crate) use email::{
-    request_change as ask_for_address, confirm as confirm_address, show as show_address, show_link as show_address_link,
+    confirm as confirm_address, request_change as ask_for_address, show as show_address, show_link as show_address_link,
 };
+pub(crate) use export::download_data;
 pub(crate) use groups::{show as show_groups, submit as change_groups};
 pub(crate) use linked_accounts::{link as link_login, show_link as show_login_link, unlink as unlink_login};
 pub(crate) use password::change_password;

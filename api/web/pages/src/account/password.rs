@@ -16,7 +16,7 @@ use zeroize::Zeroizing;
 use super::show::{AccountPageState, render};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
-use crate::{login, logout, time_format, new_password, page};
+use crate::{login, logout, new_password, page, time_format};
 
 const CURRENT: &str = "current";
 
@@ -35,7 +35,11 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
     let new = match new_password::validate_form(visit, &user.row, errors) {
         Ok(new) => new,
         Err(errors) => {
-            return render(&visitor, AccountPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..AccountPageState::default() }).await;
+            return render(
+                &visitor,
+                AccountPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..AccountPageState::default() },
+            )
+            .await;
         }
     };
     let attempt = match login::begin_attempt(visit, &user.row.user_name).await? {
@@ -43,7 +47,11 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
         Err(throttled) => {
             login::record_rejection(visit, RejectionKind::SignInDelayed, Some(user.key.1));
             let error = Some(time_format::try_later_message(visit.lang, throttled.retry_after));
-            let state = AccountPageState { status: StatusCode::TOO_MANY_REQUESTS, refusal: error, ..AccountPageState::default() };
+            let state = AccountPageState {
+                status: StatusCode::TOO_MANY_REQUESTS,
+                refusal: error,
+                ..AccountPageState::default()
+            };
             let mut response = render(&visitor, state).await?;
             page::set_retry_after(&mut response, throttled.retry_after);
             return Ok(response);
@@ -53,11 +61,19 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
     if !proof.verified {
         login::record_rejection(visit, RejectionKind::SignIn, Some(user.key.1));
         let errors = FormErrors::single(CURRENT, visit.lang.text("account-wrong-password"));
-        return render(&visitor, AccountPageState { status: StatusCode::FORBIDDEN, faults: errors, ..AccountPageState::default() }).await;
+        return render(
+            &visitor,
+            AccountPageState { status: StatusCode::FORBIDDEN, faults: errors, ..AccountPageState::default() },
+        )
+        .await;
     }
     if !attempt.can_replace_password(&current, &new) {
         let errors = FormErrors::single("password", visit.lang.text("password-temporary"));
-        return render(&visitor, AccountPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..AccountPageState::default() }).await;
+        return render(
+            &visitor,
+            AccountPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..AccountPageState::default() },
+        )
+        .await;
     }
     let new = new_password::hash(visit, new).await?;
     let changed = visitor.transact(|tx| {

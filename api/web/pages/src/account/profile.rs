@@ -16,10 +16,10 @@ use woad_ui::field_change::FieldChange;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::message_with_text;
+use crate::i18n::Lang;
 use crate::input::FormInput;
 use crate::profile_page::{ProfilePageContent, render_for_account};
-use crate::i18n::Lang;
-use crate::{page, profile_inputs, layout};
+use crate::{layout, page, profile_inputs};
 
 const GIVEN_NAME: &str = "given_name";
 const FAMILY_NAME: &str = "family_name";
@@ -36,9 +36,11 @@ impl ProfileFormField {
     /// Lists the fields that users of this realm may edit.
     fn list_editable(realm: &Realm) -> Vec<Self> {
         let (editable, configured) = (realm.editable_fields(), realm.profile_fields());
-        let need =
-            |field: &ProfileField| configured.iter().find(|(entry, _)| *entry == field).map_or(FieldRequirement::Optional, |entry| entry.1);
-        let names = if editable.contains(&EditableField::Name) { vec![Self::GivenName, Self::FamilyName] } else { Vec::new() };
+        let need = |field: &ProfileField| {
+            configured.iter().find(|(entry, _)| *entry == field).map_or(FieldRequirement::Optional, |entry| entry.1)
+        };
+        let names =
+            if editable.contains(&EditableField::Name) { vec![Self::GivenName, Self::FamilyName] } else { Vec::new() };
         let configured = editable.profile_fields().map(|field| Self::Configured(field.clone(), need(field)));
         names.into_iter().chain(configured).collect()
     }
@@ -61,7 +63,10 @@ impl ProfileFormField {
     }
 
     fn input(&self, lang: Lang, value: String) -> FormInput {
-        let line = |id, key, complete| FormInput { value: value.clone(), ..FormInput::single_line(id, lang.text(key), complete) };
+        let line = |id, key, complete| FormInput {
+            value: value.clone(),
+            ..FormInput::single_line(id, lang.text(key), complete)
+        };
         match self {
             Self::GivenName => line(GIVEN_NAME, "register-given-name", "given-name"),
             Self::FamilyName => line(FAMILY_NAME, "register-family-name", "family-name"),
@@ -138,11 +143,17 @@ fn build_input(visitor: &AuthenticatedRequest, field: &ProfileFormField) -> Form
     match FieldChange::from_form(form, field.name(), current) {
         FieldChange::Unchanged => stored,
         FieldChange::Updated(value) => FormInput { value, ..stored },
-        FieldChange::Conflict(_) => FormInput { value: form.get(field.name()).unwrap_or_default().to_owned(), ..stored },
+        FieldChange::Conflict(_) => {
+            FormInput { value: form.get(field.name()).unwrap_or_default().to_owned(), ..stored }
+        }
     }
 }
 
-async fn render(visitor: &AuthenticatedRequest, status_and_error: (StatusCode, Option<String>), errors: FormErrors) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    status_and_error: (StatusCode, Option<String>),
+    errors: FormErrors,
+) -> Result<Response, PageError> {
     let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
     let fields = ProfileFormField::list_editable(&realm.row);
     if fields.is_empty() {

@@ -5,8 +5,8 @@ use raft_store_core::Read as _;
 use woad_identity::access;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use crate::login_redirect;
 use crate::error::PageError;
+use crate::login_redirect;
 
 /// Sends a user who has not signed in recently to sign in again and return. For filling in the form, they get the same
 /// amount of time again.

@@ -8,9 +8,9 @@ use woad_identity::session::{self, LiveSession, SessionId, Sessions};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use crate::error::PageError;
-use crate::time_format::FormattedTime;
 use crate::i18n::Lang;
-use crate::{logout, time_format, page};
+use crate::time_format::FormattedTime;
+use crate::{logout, page, time_format};
 
 /// A session, as the account page shows it.
 pub(super) struct SessionRow {

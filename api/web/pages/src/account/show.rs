@@ -9,22 +9,22 @@ use woad_enrolment::email_change;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Permission;
-use woad_identity::{factor, aup, signin};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
+use woad_identity::{aup, factor, signin};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::flash::FlashMessage;
+use woad_ui::menu::MenuSection;
 
 use super::identities::{self, IdentityRow};
-use super::summary::UserSummary;
 use super::profile;
 use super::sessions::SessionRow;
+use super::summary::UserSummary;
+use crate::aup::signature_status;
 use crate::error::PageError;
 use crate::factor::FactorsView;
 use crate::form_errors::FormErrors;
 use crate::html::plain;
-use crate::login::provider::{self, ProviderButton};
-use crate::aup::signature_status;
 use crate::layout::PageLayout;
+use crate::login::provider::{self, ProviderButton};
 use crate::{certificate, new_password, page, support};
 
 #[derive(Template)]
@@ -105,7 +105,10 @@ pub(crate) async fn render(visitor: &AuthenticatedRequest, state: AccountPageSta
     let template = visitor.read(|view| build_page(visitor, view)).await?;
     let shell = PageLayout { failed: state.status.is_client_error(), ..template.shell };
     let AccountPageState { status, wrong: general_error, refusal: error, faults: errors } = state;
-    Ok(page::render_console(status, &AccountPage { shell, wrong: general_error, refusal: error, faults: errors, ..template }))
+    Ok(page::render_console(
+        status,
+        &AccountPage { shell, wrong: general_error, refusal: error, faults: errors, ..template },
+    ))
 }
 
 fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<AccountPage, AbortError> {
@@ -128,7 +131,11 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Account
         identities: identities::list_rows(lang, &user.row, view.now()),
         providers: provider::list_buttons(&visitor.page, view, None, None)?,
         can_link: signin::accepts_certificates(view) && certificate::certificate_host(visit).is_some(),
-        sessions: access.sessions(id)?.iter().map(|stored| SessionRow::new(lang, stored, session, view.now())).collect(),
+        sessions: access
+            .sessions(id)?
+            .iter()
+            .map(|stored| SessionRow::new(lang, stored, session, view.now()))
+            .collect(),
         hint: new_password::hint(lang, &realm.row),
         ask: if session.user().row.managed.is_some() {
             plain(&lang.text("provider-password"))

@@ -4,11 +4,11 @@ use axum::response::Response;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::text::trim;
-use woad_identity::user::{self, LinkIdentityError, NewSshKey, Provenance, SshPublicKey, SshKeyError, limits};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
+use woad_identity::user::{self, LinkIdentityError, NewSshKey, Provenance, SshKeyError, SshPublicKey, limits};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::flash::FlashMessage;
+use woad_ui::menu::MenuSection;
 
 use super::recent_login;
 use crate::error::PageError;
@@ -28,7 +28,8 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let (lang, form) = (visitor.lang(), visitor.form());
     let submitted = |name: &str| form.get(name).unwrap_or_default();
     // A pasted private key must never be displayed again, not even on this page.
-    let key = if SshPublicKey::parse_pasted(submitted(KEY)) == Err(SshKeyError::PrivateKey) { "" } else { submitted(KEY) };
+    let key =
+        if SshPublicKey::parse_pasted(submitted(KEY)) == Err(SshKeyError::PrivateKey) { "" } else { submitted(KEY) };
     let inputs = vec![
         FormInput {
             typed: InputKind::TextArea,
@@ -78,11 +79,15 @@ fn parse_key_form(visitor: &AuthenticatedRequest) -> Result<NewSshKey, SshKeyErr
 const fn to_field_error(error: LinkIdentityError) -> (&'static str, &'static str) {
     match error {
         LinkIdentityError::SshKey(SshKeyError::PrivateKey) => (KEY, "account-key-private"),
-        LinkIdentityError::SshKey(SshKeyError::UnsupportedType | SshKeyError::RsaKeyTooShort) => (KEY, "account-key-weak"),
+        LinkIdentityError::SshKey(SshKeyError::UnsupportedType | SshKeyError::RsaKeyTooShort) => {
+            (KEY, "account-key-weak")
+        }
         LinkIdentityError::Taken(_) | LinkIdentityError::Erased(_) => (KEY, "account-key-taken"),
         LinkIdentityError::TooMany(_) => (KEY, "account-key-too-many"),
         LinkIdentityError::Invalid(_) => (NAME, "register-wrong"),
-        LinkIdentityError::SshKey(_) | LinkIdentityError::Certificate(_) | LinkIdentityError::NotFound => (KEY, "account-key-none"),
+        LinkIdentityError::SshKey(_) | LinkIdentityError::Certificate(_) | LinkIdentityError::NotFound => {
+            (KEY, "account-key-none")
+        }
     }
 }
 
@@ -97,7 +102,8 @@ pub(crate) async fn add(services: Services, call: PageCall) -> Result<Response, 
     let added = match parse_key_form(&visitor) {
         Ok(new) => {
             let caller = &visitor.caller;
-            let added = visitor.transact(|tx| user::add_ssh_key(tx, visitor.realm(), id, &new, provenance, caller)).await?;
+            let added =
+                visitor.transact(|tx| user::add_ssh_key(tx, visitor.realm(), id, &new, provenance, caller)).await?;
             added.map(|_| new.key)
         }
         Err(fault) => Err(LinkIdentityError::SshKey(fault)),
@@ -127,5 +133,7 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
         undo_fields.push((PRIMARY, "true"));
     }
     let message = visitor.lang().with("account-key-removed", "fingerprint", format!("SHA256:{fingerprint}"));
-    visitor.redirect_with_outcome("/account", FlashMessage::success(message).with_undo("/account/ssh-keys", &undo_fields)).await
+    visitor
+        .redirect_with_outcome("/account", FlashMessage::success(message).with_undo("/account/ssh-keys", &undo_fields))
+        .await
 }

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use woad_identity::role::{EffectiveRole, Role};
 use woad_identity::user::User;
 
-use crate::time_format::{self, FormattedTime};
 use crate::i18n::Lang;
+use crate::time_format::{self, FormattedTime};
 
 /// The user's name, email address, roles and account dates, as the account page shows them.
 pub(super) struct UserSummary {
@@ -27,7 +27,8 @@ impl UserSummary {
             formatted => formatted.to_owned(),
         });
         let display_name = Some(user.display_name.clone()).filter(|name| !name.is_empty());
-        let realm_roles: BTreeSet<&str> = roles.iter().filter_map(|assignment| role_message_key(assignment.role)).collect();
+        let realm_roles: BTreeSet<&str> =
+            roles.iter().filter_map(|assignment| role_message_key(assignment.role)).collect();
         Self {
             user_name: user.user_name.clone(),
             name: display_name.or(full_name).filter(|name| !name.is_empty()),

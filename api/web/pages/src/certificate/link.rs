@@ -10,8 +10,8 @@ use woad_identity::session::LiveSession;
 use woad_identity::user::{self, CertificateIdentity, LinkIdentityError};
 use woad_ui::menu::{Menu, MenuSection as Here};
 
-use super::tls_port::{ReturnHost, require_certificate_port};
 use super::presented::{CertificateRejection, validate_presented};
+use super::tls_port::{ReturnHost, require_certificate_port};
 use super::{CertificatePageText, render};
 use crate::error::PageError;
 use crate::page_request::PageRequest;

@@ -6,16 +6,16 @@
 //! it. Afterwards the user returns to the port they came from. Cookies apply to all ports of a host, so the session is
 //! the same.
 
-mod tls_port;
 mod link;
 mod presented;
 mod sign_in;
+mod tls_port;
 mod unlink;
 
-pub(crate) use tls_port::certificate_host;
 pub(crate) use link::{show as show_link, submit as link};
 pub(crate) use presented::browser_certificate;
 pub(crate) use sign_in::{show as show_sign_in, submit as sign_in};
+pub(crate) use tls_port::certificate_host;
 pub(crate) use unlink::unlink;
 
 use askama::Template;
@@ -27,12 +27,12 @@ use woad_identity::user::CertificateIdentity;
 use woad_ui::menu::Menu;
 
 use crate::error::PageError;
-use crate::time_format::{self, FormattedTime};
-use crate::page;
 use crate::layout::PageLayout;
+use crate::page;
 use crate::page_request::PageRequest;
-use tls_port::ReturnHost;
+use crate::time_format::{self, FormattedTime};
 use presented::CertificateRejection;
+use tls_port::ReturnHost;
 
 #[derive(Template)]
 #[template(path = "certificate.html")]

@@ -2,7 +2,7 @@
 
 use http::StatusCode;
 use woad_http::page::PageErrorKind;
-use woad_http::{ClientCertError, CertificateAuthError};
+use woad_http::{CertificateAuthError, ClientCertError};
 use woad_identity::signin::CertificateSignInError;
 use woad_identity::user::CertificateIdentity;
 
@@ -38,7 +38,11 @@ impl CertificateRejection {
         Self { detail: Some(error.to_string()), ..Self::new(lang, key, reason) }
     }
 
-    pub(super) fn from_sign_in_denial(lang: Lang, denial: CertificateSignInError, certificate: &CertificateIdentity) -> Self {
+    pub(super) fn from_sign_in_denial(
+        lang: Lang,
+        denial: CertificateSignInError,
+        certificate: &CertificateIdentity,
+    ) -> Self {
         let key = match denial {
             CertificateSignInError::NotLinked => "certificate-not-linked",
             CertificateSignInError::UserBlocked(_) => "certificate-inactive",
@@ -50,7 +54,9 @@ impl CertificateRejection {
 
 /// Validates the browser's certificate. A proxy certificate is rejected: proxies are used by programs, which could then
 /// act through a session for longer than the proxy's lifetime.
-pub(super) fn validate_presented(visit: &PageRequest) -> Result<Result<CertificateIdentity, (StatusCode, CertificateRejection)>, PageError> {
+pub(super) fn validate_presented(
+    visit: &PageRequest,
+) -> Result<Result<CertificateIdentity, (StatusCode, CertificateRejection)>, PageError> {
     let lang = visit.lang;
     let rejection = match visit.services.verify_client_certificate(&visit.call.context) {
         Ok(presented) if presented.proxies > 0 => CertificateRejection::new(lang, "certificate-proxy", "proxy"),

@@ -13,13 +13,13 @@ use woad_identity::signin::{CertificateSignInError, SignInProgress};
 use woad_identity::user::CertificateIdentity;
 use woad_identity::{realm, signin};
 
-use super::tls_port::{ReturnHost, require_certificate_port};
 use super::presented::{CertificateRejection, validate_presented};
+use super::tls_port::{ReturnHost, require_certificate_port};
 use super::{CertificatePageText, render};
 use crate::error::PageError;
 use crate::identity_source::confirm_user;
-use crate::return_target::ReturnTarget;
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 use crate::{language, login};
 
 type CertificateResult = Result<CertificateIdentity, (StatusCode, CertificateRejection)>;
@@ -31,7 +31,10 @@ async fn confirmed_certificate(visit: &PageRequest) -> Result<CertificateResult,
         && !confirm_user(visit, PresentedCredential::Certificate(certificate)).await?
     {
         let reason = CertificateSignInError::UserBlocked(AccessBlocker::Unconfirmed);
-        return Ok(Err((StatusCode::FORBIDDEN, CertificateRejection::from_sign_in_denial(visit.lang, reason, certificate))));
+        return Ok(Err((
+            StatusCode::FORBIDDEN,
+            CertificateRejection::from_sign_in_denial(visit.lang, reason, certificate),
+        )));
     }
     Ok(found)
 }
@@ -56,7 +59,10 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
             match owner {
                 Ok(user_name) => (Ok(certificate), user_name),
                 Err(rejected) => (
-                    Err((StatusCode::FORBIDDEN, CertificateRejection::from_sign_in_denial(visit.lang, rejected, &certificate))),
+                    Err((
+                        StatusCode::FORBIDDEN,
+                        CertificateRejection::from_sign_in_denial(visit.lang, rejected, &certificate),
+                    )),
                     String::new(),
                 ),
             }
@@ -78,7 +84,8 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         Ok(certificate) => certificate,
         rejected => return render_sign_in_page(&visit, &origin, return_target.as_ref(), rejected, "").await,
     };
-    let (token, session) = login::new_session(&visit, vec![Amr::Certificate], return_target.as_ref().map(ReturnTarget::continuation))?;
+    let (token, session) =
+        login::new_session(&visit, vec![Amr::Certificate], return_target.as_ref().map(ReturnTarget::continuation))?;
     let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
     let result = visit
         .transact(|tx| {
@@ -92,10 +99,13 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
                 SignInProgress::SignedIn(_) => "signed_in",
                 SignInProgress::ActionRequired(_) => "incomplete",
             });
-            Ok(login::redirect_after_login(&visit, &token, &progress, return_target.as_ref(), |path| origin.url_for(path)))
+            Ok(login::redirect_after_login(&visit, &token, &progress, return_target.as_ref(), |path| {
+                origin.url_for(path)
+            }))
         }
         Err(rejected) => {
-            let rejection = (StatusCode::FORBIDDEN, CertificateRejection::from_sign_in_denial(visit.lang, rejected, &certificate));
+            let rejection =
+                (StatusCode::FORBIDDEN, CertificateRejection::from_sign_in_denial(visit.lang, rejected, &certificate));
             render_sign_in_page(&visit, &origin, return_target.as_ref(), Err(rejection), "").await
         }
     }

@@ -24,7 +24,11 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
     let result = visitor.transact(|tx| user::unlink_own_certificate(tx, realm, user, &identity, caller)).await?;
     if result == Err(UnlinkOwnIdentityError::LastSignInMethod) {
         let general_error = Some(visitor.lang().text("account-certificate-last"));
-        return render(&visitor, AccountPageState { status: StatusCode::CONFLICT, wrong: general_error, ..AccountPageState::default() }).await;
+        return render(
+            &visitor,
+            AccountPageState { status: StatusCode::CONFLICT, wrong: general_error, ..AccountPageState::default() },
+        )
+        .await;
     }
     Ok(page::see_other("/account?done=unlinked"))
 }

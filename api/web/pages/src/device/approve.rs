@@ -7,7 +7,7 @@ use woad_http::{DeviceCodeStep, Services};
 use woad_identity::device::{self, UserCode};
 use woad_identity::scope::ScopeList;
 
-use super::{transact_as_user, truncate_code, handle_user_code_error};
+use super::{handle_user_code_error, transact_as_user, truncate_code};
 use crate::error::PageError;
 use crate::page;
 use crate::page_request::PageRequest;
@@ -19,7 +19,8 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
     let code = UserCode::parse(&entered).ok_or_else(|| visit.fail(PageErrorKind::BadRequest))?;
     let is_denied = form.has("abort") || form.get("user_oauth_approval") == Some("false");
     let (step, location, result) = if is_denied {
-        let result = transact_as_user(&visit, |tx, realm, session, caller| device::deny(tx, realm, session, code, caller));
+        let result =
+            transact_as_user(&visit, |tx, realm, session, caller| device::deny(tx, realm, session, code, caller));
         (DeviceCodeStep::Denied, "/device?done=denied", result.await?)
     } else {
         let displayed_scopes = ScopeList::parse(form.get("scope").unwrap_or_default());

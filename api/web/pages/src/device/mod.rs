@@ -29,9 +29,9 @@ use woad_identity::{Caller, TxResult};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::layout::PageLayout;
-use crate::switch_user::SwitchUserForm;
 use crate::page_request::PageRequest;
-use crate::{factor, time_format, page, aup};
+use crate::switch_user::SwitchUserForm;
+use crate::{aup, factor, page, time_format};
 
 /// The maximum number of characters kept from the entered code; anything longer is not a code.
 const MAX_CODE_CHARS: usize = 64;
@@ -61,7 +61,9 @@ async fn transact_as_user<T: Send>(
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
             return Ok(TxDecision::NoWrite(Err(UserCodeError::ClientUnavailable)));
         };
-        let Some(session) = visit.session(tx)? else { return Ok(TxDecision::NoWrite(Err(UserCodeError::LoginRequired))) };
+        let Some(session) = visit.session(tx)? else {
+            return Ok(TxDecision::NoWrite(Err(UserCodeError::LoginRequired)));
+        };
         let caller = visit.call.caller(Some(&session));
         action(tx, &realm, &session, &caller)
     });
@@ -71,7 +73,9 @@ async fn transact_as_user<T: Send>(
 /// Creates a continuation that carries a code through the sign-in page.
 async fn create_continuation(visit: &PageRequest, entered: &str) -> Result<String, PageError> {
     let realm = &visit.call.realm.key;
-    visit.view(Freshness::Local, |view| continuation::sign(view, realm, ContinuationKind::UserCode, entered.as_bytes())).await
+    visit
+        .view(Freshness::Local, |view| continuation::sign(view, realm, ContinuationKind::UserCode, entered.as_bytes()))
+        .await
 }
 
 async fn redirect_to_login(visit: &PageRequest, entered: &str) -> Result<Response, PageError> {
@@ -79,7 +83,11 @@ async fn redirect_to_login(visit: &PageRequest, entered: &str) -> Result<Respons
 }
 
 /// Builds the switch-user form, after which the other user returns with the same code.
-async fn switch_user_form(visit: &PageRequest, session: &LiveSession, entered: &str) -> Result<SwitchUserForm, PageError> {
+async fn switch_user_form(
+    visit: &PageRequest,
+    session: &LiveSession,
+    entered: &str,
+) -> Result<SwitchUserForm, PageError> {
     Ok(SwitchUserForm::new(visit.lang, session, create_continuation(visit, entered).await?))
 }
 
@@ -107,7 +115,11 @@ async fn render_code_entry(
 
 /// Builds the response when the user cannot be asked about a code: a redirect to sign in first, or the error and a form
 /// for another code.
-async fn handle_user_code_error(visit: &PageRequest, entered: &str, failure: UserCodeError) -> Result<Response, PageError> {
+async fn handle_user_code_error(
+    visit: &PageRequest,
+    entered: &str,
+    failure: UserCodeError,
+) -> Result<Response, PageError> {
     tracing::info!(reason = %failure, "user code not accepted");
     let lang = visit.lang;
     let (status, key) = match failure {

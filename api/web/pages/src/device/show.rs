@@ -10,16 +10,16 @@ use woad_http::page::PageCall;
 use woad_identity::device::{self, DeviceConsentPrompt, UserCode};
 use woad_identity::session::LiveSession;
 
-use super::{transact_as_user, render_code_entry, truncate_code, handle_user_code_error, switch_user_form};
+use super::{handle_user_code_error, render_code_entry, switch_user_form, transact_as_user, truncate_code};
 use crate::client_summary::{self, ClientSummary};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::{message_with_text, message_with_two_texts};
-use crate::time_format::format_duration;
-use crate::scopes::CustomScopeDescriptions;
 use crate::layout::PageLayout;
-use crate::switch_user::SwitchUserForm;
 use crate::page_request::PageRequest;
+use crate::scopes::CustomScopeDescriptions;
+use crate::switch_user::SwitchUserForm;
+use crate::time_format::format_duration;
 use crate::{language, page};
 
 #[derive(Template)]
@@ -86,9 +86,17 @@ async fn render_consent(
     let realm = &visit.call.realm;
     let loaded = visit.view(Freshness::Local, |view| {
         let descriptions = CustomScopeDescriptions::load(view, &realm.key)?;
-        let audiences =
-            client_summary::render_audiences(view, &realm.key, lang, (&prompt.audiences, &prompt.client.row.role_audiences))?;
-        Ok((visit.shell(view)?, audiences, ClientSummary::new(lang, &descriptions, &realm.row, &prompt.client, &prompt.scopes)?))
+        let audiences = client_summary::render_audiences(
+            view,
+            &realm.key,
+            lang,
+            (&prompt.audiences, &prompt.client.row.role_audiences),
+        )?;
+        Ok((
+            visit.shell(view)?,
+            audiences,
+            ClientSummary::new(lang, &descriptions, &realm.row, &prompt.client, &prompt.scopes)?,
+        ))
     });
     let (shell, audiences, client) = loaded.await?;
     let template = DeviceConsentPage {

@@ -9,14 +9,14 @@ use raft_store_core::Freshness;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::qr_code::QrCode;
-use woad_identity::factor::{MAX_PASSKEYS, NewPasskey, AddFactorError, RecoveryCodes, TotpSecret};
 use woad_identity::access_blocker::AccessBlocker;
+use woad_identity::factor::{AddFactorError, MAX_PASSKEYS, NewPasskey, RecoveryCodes, TotpSecret};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::pending::{self, AddFactorStepError, NewFactor, SignInPurpose};
 use woad_identity::text::trim;
 
 use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
-use super::pending_sign_in::{PendingFactorStep, sign_in_expired, reload_realm};
+use super::pending_sign_in::{PendingFactorStep, reload_realm, sign_in_expired};
 use super::{email_link, recovery_codes};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
@@ -128,7 +128,11 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     recovery_codes::render_before_redirect(&visit, &codes, finished.unwrap_or_else(|_| sign_in_expired())).await
 }
 
-async fn reject(visit: &PageRequest, sign_in: &PendingFactorStep, reason: AddFactorError) -> Result<Response, PageError> {
+async fn reject(
+    visit: &PageRequest,
+    sign_in: &PendingFactorStep,
+    reason: AddFactorError,
+) -> Result<Response, PageError> {
     tracing::info!(%reason, "second factor not added");
     let message = visit.lang.text(match reason {
         AddFactorError::WrongCode => "factor-code-wrong",

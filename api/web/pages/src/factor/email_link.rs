@@ -81,7 +81,13 @@ pub(crate) async fn open(services: Services, call: PageCall) -> Result<Response,
             pending::confirm_email(tx, &realm, &token, secret, next_token.hash())
         });
         if opened.await?.is_ok() {
-            return Ok(login::redirect_after_login(&visit, &next_token, &SignInProgress::ActionRequired(AccessBlocker::FactorMissing), None, str::to_owned));
+            return Ok(login::redirect_after_login(
+                &visit,
+                &next_token,
+                &SignInProgress::ActionRequired(AccessBlocker::FactorMissing),
+                None,
+                str::to_owned,
+            ));
         }
     }
     let lang = visit.lang;

@@ -5,18 +5,18 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::factor::{self, UserFactors, ChangeFactorError, RecoveryCodes, FactorSelector};
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::confirmation::ConfirmationPrompt;
+use woad_identity::factor::{self, ChangeFactorError, FactorSelector, RecoveryCodes, UserFactors};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::flash::FlashMessage;
+use woad_ui::menu::MenuSection;
 
 use super::pending_sign_in::reload_realm;
 use super::{recovery_codes, step_up};
 use crate::error::PageError;
 use crate::html::plain;
-use crate::time_format::{self, FormattedTime};
 use crate::i18n::Lang;
+use crate::time_format::{self, FormattedTime};
 use crate::{login_redirect, page};
 
 /// The form field that identifies a factor: [`APP`], or a passkey's ID.
@@ -63,7 +63,11 @@ impl FactorsView {
 
 /// Asks the user for confirmation, unless they have already confirmed. The message keys are for the title, the
 /// description and the button.
-async fn require_confirmation(visitor: &AuthenticatedRequest, action: &str, [title, description, submit]: [&str; 3]) -> Result<(), PageError> {
+async fn require_confirmation(
+    visitor: &AuthenticatedRequest,
+    action: &str,
+    [title, description, submit]: [&str; 3],
+) -> Result<(), PageError> {
     if visitor.has_confirmed(action) && !visitor.is_redisplay() {
         return Ok(());
     }
@@ -73,7 +77,12 @@ async fn require_confirmation(visitor: &AuthenticatedRequest, action: &str, [tit
         words: vec![plain(&lang.text(description))],
         submit: lang.text(submit),
         action: action.to_owned(),
-        fields: visitor.form().get(FACTOR_FIELD).map(|selector| (FACTOR_FIELD.to_owned(), selector.to_owned())).into_iter().collect(),
+        fields: visitor
+            .form()
+            .get(FACTOR_FIELD)
+            .map(|selector| (FACTOR_FIELD.to_owned(), selector.to_owned()))
+            .into_iter()
+            .collect(),
         sure: action.to_owned(),
         back: "/account".to_owned(),
         ..ConfirmationPrompt::default()
@@ -92,7 +101,9 @@ async fn handle_rejection(visitor: &AuthenticatedRequest, reason: ChangeFactorEr
                 step_up::page_url(&continuation)
             }))
         }
-        ChangeFactorError::LastRequiredFactor => visitor.redirect_with_outcome("/account", FlashMessage::failure(visitor.lang().text("factor-last"))).await,
+        ChangeFactorError::LastRequiredFactor => {
+            visitor.redirect_with_outcome("/account", FlashMessage::failure(visitor.lang().text("factor-last"))).await
+        }
         // The factor has already been removed.
         _ => Ok(page::see_other("/account")),
     }
@@ -112,7 +123,11 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
         factor::remove(tx, &realm, &selector, &visitor.caller)
     });
     match result.await? {
-        Ok(()) => visitor.redirect_with_outcome("/account", FlashMessage::success(visitor.lang().text("factor-removed"))).await,
+        Ok(()) => {
+            visitor
+                .redirect_with_outcome("/account", FlashMessage::success(visitor.lang().text("factor-removed")))
+                .await
+        }
         Err(reason) => handle_rejection(&visitor, reason).await,
     }
 }

@@ -6,14 +6,14 @@ mod email_link;
 mod manage;
 mod passkey;
 mod passkey_form;
-mod recovery_codes;
-mod verify;
-mod step_up;
 mod pending_sign_in;
+mod recovery_codes;
+mod step_up;
+mod verify;
 
 pub(crate) use add::{show as show_new, submit as add};
 pub(crate) use email_link::{open as open_mail, send as send_mail};
 pub(crate) use manage::{FactorsView, remove, renew_recovery_codes};
 pub(crate) use passkey::{is_available as passkey_offered, show as show_passkey, submit as sign_in_with_passkey};
+pub(crate) use step_up::{begin_adding, page_url as step_up_address, step_up};
 pub(crate) use verify::{show, submit};
-pub(crate) use step_up::{page_url as step_up_address, step_up, begin_adding};

@@ -8,10 +8,10 @@ use raft_store_core::{Freshness, Read};
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{AUTH_FAILURE_EVENT, Services, cookie};
-use woad_identity::factor::{self, RelyingParty};
 use woad_identity::access_blocker::AccessBlocker;
-use woad_identity::opaque::OpaqueToken;
 use woad_identity::credential::PresentedCredential;
+use woad_identity::factor::{self, RelyingParty};
+use woad_identity::opaque::OpaqueToken;
 use woad_identity::rejection::RejectionKind;
 use woad_identity::signin::{self, PasskeySignInError, SignInProgress};
 
@@ -19,9 +19,9 @@ use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
 use super::pending_sign_in::reload_realm;
 use crate::error::PageError;
 use crate::identity_source::confirm_user;
-use crate::return_target::ReturnTarget;
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 use crate::{language, login, page};
 
 #[derive(Template)]
@@ -46,7 +46,10 @@ async fn load_return_target(visit: &mut PageRequest) -> Result<Option<ReturnTarg
     let (is_offered, return_target) = visit
         .view(Freshness::Local, |view| {
             let text = visit.call.form.get("continue").or_else(|| visit.call.query.get("continue"));
-            Ok((is_available(visit, view), text.map(|text| ReturnTarget::open(view, &visit.call.realm, text)).transpose()?))
+            Ok((
+                is_available(visit, view),
+                text.map(|text| ReturnTarget::open(view, &visit.call.realm, text)).transpose()?,
+            ))
         })
         .await?;
     match return_target {
@@ -71,7 +74,13 @@ async fn render(
         let token = OpaqueToken::from_random(&visit.random()?);
         (token.hash(), cookie::PRE_LOGIN.set(token.reveal(), None))
     };
-    let options = match PasskeyOffer::prepare(visit, PasskeyCeremony { browser: &browser, existing: &[], new_for: None }, return_target).await? {
+    let options = match PasskeyOffer::prepare(
+        visit,
+        PasskeyCeremony { browser: &browser, existing: &[], new_for: None },
+        return_target,
+    )
+    .await?
+    {
         PasskeyOffer::Available(options) => options,
         PasskeyOffer::OtherHost(login) => return Ok(page::see_other(&login)),
         PasskeyOffer::None => return Err(visit.fail(PageErrorKind::NotFound)),
@@ -85,7 +94,8 @@ async fn render(
         login: return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url),
         shell: PageLayout { failed: status.is_client_error(), ..shell },
     };
-    let redirects_to_client = return_target.and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client);
+    let redirects_to_client =
+        return_target.and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client);
     let mut response = page::render_with_script(status, &template, redirects_to_client);
     if let Some(cookie) = cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
@@ -121,7 +131,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         signin::with_passkey(tx, &realm, (&assertion, &browser), &session, device, &caller)
     });
     let is_listed = confirm_user(&visit, PresentedCredential::Passkey(&assertion)).await?;
-    let outcome = if is_listed { sign_in.await? } else { Err(PasskeySignInError::UserBlocked(AccessBlocker::Unconfirmed)) };
+    let outcome =
+        if is_listed { sign_in.await? } else { Err(PasskeySignInError::UserBlocked(AccessBlocker::Unconfirmed)) };
     match outcome {
         Ok(progress) => {
             visit.services.metrics.record_sign_in(match progress {

@@ -10,9 +10,9 @@ use woad_identity::opaque::TokenHash;
 use woad_identity::user::Users;
 
 use crate::error::PageError;
-use crate::return_target::ReturnTarget;
 use crate::layout;
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 
 /// Whether a page offers passkeys.
 pub(super) enum PasskeyOffer {
@@ -43,7 +43,9 @@ impl PasskeyOffer {
         let realm = &visit.call.realm;
         let Some(party) = RelyingParty::from_realm(&realm.row) else { return Ok(Self::None) };
         if !is_relying_party_host(visit, &party) {
-            return Ok(Self::OtherHost(party.origin + &return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url)));
+            return Ok(Self::OtherHost(
+                party.origin + &return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url),
+            ));
         }
         let random = visit.random()?;
         let challenge =
@@ -51,7 +53,8 @@ impl PasskeyOffer {
         let user = ceremony.new_for.map(|StoredRecord { key, row, .. }| {
             json!({ "id": BASE64_URL_SAFE_NO_PAD.encode(key.1.0), "name": row.user_name, "displayName": row.user_name })
         });
-        let existing: Vec<String> = ceremony.existing.iter().map(|passkey| BASE64_URL_SAFE_NO_PAD.encode(&passkey.id)).collect();
+        let existing: Vec<String> =
+            ceremony.existing.iter().map(|passkey| BASE64_URL_SAFE_NO_PAD.encode(&passkey.id)).collect();
         let options = json!({
             "challenge": challenge.await?,
             "rp": { "id": party.id, "name": layout::organisation_name(realm) },

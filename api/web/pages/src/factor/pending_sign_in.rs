@@ -1,17 +1,17 @@
 //! The pending sign-in in this browser that waits for a second factor to be presented or added.
 
 use axum::response::Response;
-use raft_store_core::{AbortError, PermissionDenial, Freshness, Read, StoredRecord};
+use raft_store_core::{AbortError, Freshness, PermissionDenial, Read, StoredRecord};
 use woad_http::cookie;
-use woad_identity::factor::UserFactors;
 use woad_identity::access_blocker::AccessBlocker;
+use woad_identity::factor::UserFactors;
 use woad_identity::opaque::TokenHash;
 use woad_identity::pending::{self, LivePendingSignIn};
 use woad_identity::realm::{self, Realms};
 
 use crate::error::PageError;
-use crate::return_target::ReturnTarget;
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 use crate::{login, page};
 
 /// A pending sign-in at a second-factor step, with the user's factors and return target.

@@ -8,8 +8,8 @@ use raft_store_core::Freshness;
 use woad_identity::factor::RecoveryCodes;
 
 use crate::error::PageError;
-use crate::page;
 use crate::layout::PageLayout;
+use crate::page;
 use crate::page_request::PageRequest;
 
 #[derive(Template)]
@@ -27,9 +27,14 @@ pub(super) async fn render_before_redirect(
     redirect: Response,
 ) -> Result<Response, PageError> {
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    let next_url = redirect.headers().get(LOCATION).and_then(|location| location.to_str().ok()).unwrap_or("/account").to_owned();
+    let next_url =
+        redirect.headers().get(LOCATION).and_then(|location| location.to_str().ok()).unwrap_or("/account").to_owned();
     // No language links: switching the language would reload the page, and the codes would be lost.
-    let template = RecoveryCodesPage { shell: PageLayout { languages: Vec::new(), ..shell }, codes: codes.reveal(), onwards: next_url };
+    let template = RecoveryCodesPage {
+        shell: PageLayout { languages: Vec::new(), ..shell },
+        codes: codes.reveal(),
+        onwards: next_url,
+    };
     let mut response = page::render(StatusCode::OK, &template);
     for cookie in redirect.headers().get_all(SET_COOKIE) {
         response.headers_mut().append(SET_COOKIE, cookie.clone());

@@ -6,12 +6,12 @@ use raft_store_core::Freshness;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::opaque::OpaqueToken;
-use woad_identity::pending::{self, StepUpError, SignInPurpose};
+use woad_identity::pending::{self, SignInPurpose, StepUpError};
 use woad_identity::signin::SignInProgress;
 
 use crate::error::PageError;
-use crate::return_target::ReturnTarget;
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 use crate::{login, page};
 
 /// Returns the URL at which the user presents a second factor before continuing to this continuation's target.
@@ -44,12 +44,20 @@ async fn start_sign_in(visit: &PageRequest, continuation: &str, purpose: SignInP
     let token = OpaqueToken::from_random(&visit.random()?);
     let result = match &visit.call.session {
         Some(session) => {
-            visit.transact(|tx| pending::step_up(tx, &realm.key, session, (purpose, continuation), token.hash())).await?
+            visit
+                .transact(|tx| pending::step_up(tx, &realm.key, session, (purpose, continuation), token.hash()))
+                .await?
         }
         None => Err(StepUpError::ReauthenticationRequired),
     };
     match result {
-        Ok(missing) => Ok(login::redirect_after_login(visit, &token, &SignInProgress::ActionRequired(missing), None, str::to_owned)),
+        Ok(missing) => Ok(login::redirect_after_login(
+            visit,
+            &token,
+            &SignInProgress::ActionRequired(missing),
+            None,
+            str::to_owned,
+        )),
         Err(StepUpError::AlreadyMultiFactor) => Ok(page::see_other(&return_target.url())),
         Err(StepUpError::UpgradeNotFinalised) => Err(visit.fail(PageErrorKind::NotFound)),
         Err(StepUpError::ReauthenticationRequired) => {

@@ -8,20 +8,20 @@ use raft_store_core::Freshness;
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::PageCall;
 use woad_http::{AUTH_FAILURE_EVENT, Services};
-use woad_identity::factor::VerifyFactorError;
 use woad_identity::access_blocker::AccessBlocker;
+use woad_identity::factor::VerifyFactorError;
 use woad_identity::opaque::OpaqueToken;
-use woad_identity::pending::{self, VerifyFactorStepError, PresentedFactor};
+use woad_identity::pending::{self, PresentedFactor, VerifyFactorStepError};
 use woad_identity::rejection::RejectionKind;
 
 use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
-use super::pending_sign_in::{PendingFactorStep, sign_in_expired, reload_realm};
+use super::pending_sign_in::{PendingFactorStep, reload_realm, sign_in_expired};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::message_with_text;
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
-use crate::{language, login, time_format, page, support};
+use crate::{language, login, page, support, time_format};
 
 /// The form fields for an authenticator app's code and for a recovery code.
 const CODE: &str = "code";
@@ -64,12 +64,20 @@ async fn render(
         has_app: factors.app.is_some(),
         has_recovery_codes: !factors.recovery_codes.is_empty(),
         passkeys,
-        ask: support::contact_message(lang, &visit.call.realm.row, &shell.organisation, "factor-ask", "factor-ask-general"),
+        ask: support::contact_message(
+            lang,
+            &visit.call.realm.row,
+            &shell.organisation,
+            "factor-ask",
+            "factor-ask-general",
+        ),
         shell: PageLayout { failed: status.is_client_error(), ..shell },
     };
     Ok(match template.passkeys {
         PasskeyOffer::Available(_) => page::render_with_script(status, &template, sign_in.redirects_to_client()),
-        PasskeyOffer::None | PasskeyOffer::OtherHost(_) => page::render_redirecting(status, &template, sign_in.redirects_to_client()),
+        PasskeyOffer::None | PasskeyOffer::OtherHost(_) => {
+            page::render_redirecting(status, &template, sign_in.redirects_to_client())
+        }
     })
 }
 
@@ -94,7 +102,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let form = &visit.call.form;
     let field = if form.has(RECOVERY) { RECOVERY } else { CODE };
     let assertion = passkey_form::has_response(form).then(|| passkey_form::parse_assertion(form));
-    let presented = assertion.as_ref().map_or(PresentedFactor::Code(form.get(field).unwrap_or_default()), PresentedFactor::Passkey);
+    let presented =
+        assertion.as_ref().map_or(PresentedFactor::Code(form.get(field).unwrap_or_default()), PresentedFactor::Passkey);
     let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
     let result = visit.transact(|tx| {
         let realm = reload_realm(&visit, tx)?;
@@ -118,7 +127,8 @@ async fn reject(
     if let VerifyFactorError::Throttled(throttled) = reason {
         visit.services.metrics.record_sign_in(SignInOutcome::Throttled);
         login::record_rejection(visit, RejectionKind::SignInDelayed, user);
-        let status_and_error = (StatusCode::TOO_MANY_REQUESTS, Some(time_format::try_later_message(lang, throttled.retry_after)));
+        let status_and_error =
+            (StatusCode::TOO_MANY_REQUESTS, Some(time_format::try_later_message(lang, throttled.retry_after)));
         let mut response = render(visit, sign_in, status_and_error, FormErrors::empty()).await?;
         page::set_retry_after(&mut response, throttled.retry_after);
         return Ok(response);
@@ -130,7 +140,9 @@ async fn reject(
         VerifyFactorError::CodeAlreadyUsed => "factor-code-used",
         VerifyFactorError::AppBlocked => "factor-code-blocked",
         _ if field == RECOVERY => "factor-recovery-wrong",
-        VerifyFactorError::MalformedCode | VerifyFactorError::WrongCode | VerifyFactorError::Throttled(_) => "factor-code-wrong",
+        VerifyFactorError::MalformedCode | VerifyFactorError::WrongCode | VerifyFactorError::Throttled(_) => {
+            "factor-code-wrong"
+        }
     });
     let has_field =
         if field == RECOVERY { !sign_in.factors.recovery_codes.is_empty() } else { sign_in.factors.app.is_some() };

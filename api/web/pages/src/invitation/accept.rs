@@ -12,7 +12,11 @@ use crate::error::PageError;
 use crate::page;
 use crate::page_request::PageRequest;
 
-pub(super) async fn accept(visit: &PageRequest, token: &TokenHash, session: &LiveSession) -> Result<Response, PageError> {
+pub(super) async fn accept(
+    visit: &PageRequest,
+    token: &TokenHash,
+    session: &LiveSession,
+) -> Result<Response, PageError> {
     let (random, caller) = (visit.random()?, visit.call.caller(Some(session)));
     let accepted = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
@@ -21,7 +25,9 @@ pub(super) async fn accept(visit: &PageRequest, token: &TokenHash, session: &Liv
     match accepted.await? {
         Some(AcceptOutcome::Joined) => Ok(page::see_other("/account?done=joined")),
         // The same page now says that a decision is pending.
-        Some(AcceptOutcome::ApprovalRequested | AcceptOutcome::ClaimedByOther) => Ok(page::see_other(visit.call.parts.uri.path())),
+        Some(AcceptOutcome::ApprovalRequested | AcceptOutcome::ClaimedByOther) => {
+            Ok(page::see_other(visit.call.parts.uri.path()))
+        }
         None => Err(visit.fail(PageErrorKind::InvalidLink)),
     }
 }

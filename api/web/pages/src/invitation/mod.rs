@@ -22,12 +22,12 @@ use woad_identity::session::LiveSession;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::{message_with_text, message_with_two_texts};
-use crate::register::{RegistrationForm, RegistrationFormSpec, RegistrationPrefill};
-use crate::layout::PageLayout;
-use crate::switch_user::SwitchUserForm;
 use crate::i18n::Lang;
+use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
-use crate::{login_redirect, language, emailed_link, page};
+use crate::register::{RegistrationForm, RegistrationFormSpec, RegistrationPrefill};
+use crate::switch_user::SwitchUserForm;
+use crate::{emailed_link, language, login_redirect, page};
 
 #[derive(Template)]
 #[template(path = "invitation.html")]
@@ -126,7 +126,10 @@ async fn render(
             }
         } else {
             let row = &invite.invitation.row;
-            let form_spec = (&RegistrationFormSpec::for_invitation(visit), &RegistrationPrefill { email: row.email.clone(), name: row.name.clone() });
+            let form_spec = (
+                &RegistrationFormSpec::for_invitation(visit),
+                &RegistrationPrefill { email: row.email.clone(), name: row.name.clone() },
+            );
             let form = RegistrationForm::new(visit, view, form_spec, binding.proof.clone(), errors.clone())?;
             Invitee::Anonymous { form: Box::new(form), login: format!("/login?continue={continuation}") }
         };

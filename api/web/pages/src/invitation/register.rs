@@ -3,8 +3,8 @@
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, TxDecision};
-use woad_enrolment::invitation::{self, ResolvedInvitation, InviteeRegistrationError, InviteeRegistrationOutcome};
 use woad_enrolment::email::LinkRandomness;
+use woad_enrolment::invitation::{self, InviteeRegistrationError, InviteeRegistrationOutcome, ResolvedInvitation};
 use woad_enrolment::registration::CreateAccountError;
 use woad_http::page::PageErrorKind;
 use woad_identity::opaque::TokenHash;
@@ -14,10 +14,14 @@ use super::render;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::page;
-use crate::register::{RegistrationSubmission, RegistrationFormSpec, to_form_errors, is_suspected_bot};
 use crate::page_request::PageRequest;
+use crate::register::{RegistrationFormSpec, RegistrationSubmission, is_suspected_bot, to_form_errors};
 
-pub(super) async fn register(visit: &PageRequest, token: &TokenHash, invite: &ResolvedInvitation) -> Result<Response, PageError> {
+pub(super) async fn register(
+    visit: &PageRequest,
+    token: &TokenHash,
+    invite: &ResolvedInvitation,
+) -> Result<Response, PageError> {
     let (lang, form_spec) = (visit.lang, RegistrationFormSpec::for_invitation(visit));
     let registration = match RegistrationSubmission::parse(visit, &form_spec) {
         Ok(RegistrationSubmission(registration)) => registration,
@@ -34,7 +38,9 @@ pub(super) async fn register(visit: &PageRequest, token: &TokenHash, invite: &Re
         Ok(invitation::register(tx, &realm, token, &registration, ids, &randomness, &caller)?.map(Some))
     });
     match result.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
-        Ok(InviteeRegistrationOutcome::Admitted) => Ok(page::see_other(&format!("/link/{}", randomness.token.reveal()))),
+        Ok(InviteeRegistrationOutcome::Admitted) => {
+            Ok(page::see_other(&format!("/link/{}", randomness.token.reveal())))
+        }
         Ok(InviteeRegistrationOutcome::AwaitingApproval) => Ok(page::see_other("/register?done=sent")),
         Err(InviteeRegistrationError::InvitationNotFound(_)) => Err(visit.fail(PageErrorKind::InvalidLink)),
         // The visitor has proved that the email address is theirs, so they may learn whether it has an account.

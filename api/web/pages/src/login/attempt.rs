@@ -9,7 +9,9 @@ use woad_identity::opaque::OpaqueToken;
 use woad_identity::realm;
 use woad_identity::rejection::RejectionKind;
 use woad_identity::session::{Amr, SessionParams};
-use woad_identity::signin::{self, SignInAttempt, NewSession, SignInProgress, PasswordProof, PasswordSignInError, ThrottledError};
+use woad_identity::signin::{
+    self, NewSession, PasswordProof, PasswordSignInError, SignInAttempt, SignInProgress, ThrottledError,
+};
 use zeroize::Zeroizing;
 
 use crate::error::PageError;
@@ -29,15 +31,25 @@ pub(super) enum LoginError {
 }
 
 /// Counts an attempt, before its password is verified.
-pub(crate) async fn begin_attempt(visit: &PageRequest, login: &str) -> Result<Result<SignInAttempt, ThrottledError>, PageError> {
+pub(crate) async fn begin_attempt(
+    visit: &PageRequest,
+    login: &str,
+) -> Result<Result<SignInAttempt, ThrottledError>, PageError> {
     let caller = visit.call.caller(None);
     let device = visit.call.cookie(cookie::DEVICE);
     visit.transact(|tx| signin::begin(tx, &visit.call.realm.key, login, device, &caller)).await
 }
 
 /// Verifies a locally stored password.
-pub(crate) async fn verify_password(visit: &PageRequest, attempt: &SignInAttempt, password: Zeroizing<String>) -> Result<PasswordProof, PageError> {
-    let proof = visit.services.verify_password::<UnavailableError>(&visit.call.context.store_request(), attempt, password).await;
+pub(crate) async fn verify_password(
+    visit: &PageRequest,
+    attempt: &SignInAttempt,
+    password: Zeroizing<String>,
+) -> Result<PasswordProof, PageError> {
+    let proof = visit
+        .services
+        .verify_password::<UnavailableError>(&visit.call.context.store_request(), attempt, password)
+        .await;
     proof.map_err(|error| visit.unavailable(error))
 }
 
@@ -64,7 +76,15 @@ pub(crate) fn new_session(
         user_agent: agent.and_then(|agent| agent.to_str().ok()).unwrap_or_default().to_owned(),
     };
     let continuation = continuation.unwrap_or_default().to_owned();
-    Ok((token, NewSession { params: seed, previous_session: visit.call.presented_session, device: visit.random()?, return_to: continuation }))
+    Ok((
+        token,
+        NewSession {
+            params: seed,
+            previous_session: visit.call.presented_session,
+            device: visit.random()?,
+            return_to: continuation,
+        },
+    ))
 }
 
 /// Counts the attempt, verifies the password, and creates the session or, if an action is still required, a pending
@@ -75,7 +95,8 @@ pub(super) async fn sign_in(
     password: Zeroizing<String>,
     continuation: Option<&str>,
 ) -> Result<Result<(OpaqueToken, SignInProgress), LoginError>, PageError> {
-    let hash_slot = visit.services.passwords.acquire_sign_in_permit().await.map_err(|error| visit.unavailable(error))?;
+    let hash_slot =
+        visit.services.passwords.acquire_sign_in_permit().await.map_err(|error| visit.unavailable(error))?;
     let mut attempt = match begin_attempt(visit, login).await? {
         Ok(attempt) => attempt,
         Err(throttled) => {
@@ -83,12 +104,14 @@ pub(super) async fn sign_in(
             return Ok(Err(throttled.into()));
         }
     };
-    let (source_context, account) = (SourceRequestContext::anonymous(&visit.services, &visit.call.context), (&visit.call.realm.key, login));
-    let proof = match woad_connectors::verify_password(&source_context, account, (&mut attempt, hash_slot), password).await {
-        Ok(proof) => proof,
-        Err(fault) if fault.is_internal() => return Err(visit.unavailable(fault)),
-        Err(_) => return Ok(Err(LoginError::SourceUnavailable)),
-    };
+    let (source_context, account) =
+        (SourceRequestContext::anonymous(&visit.services, &visit.call.context), (&visit.call.realm.key, login));
+    let proof =
+        match woad_connectors::verify_password(&source_context, account, (&mut attempt, hash_slot), password).await {
+            Ok(proof) => proof,
+            Err(fault) if fault.is_internal() => return Err(visit.unavailable(fault)),
+            Err(_) => return Ok(Err(LoginError::SourceUnavailable)),
+        };
     let (token, session) = new_session(visit, vec![Amr::Password], continuation)?;
     let caller = visit.call.caller(None);
     let result = visit

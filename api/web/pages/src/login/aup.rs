@@ -6,15 +6,15 @@ use raft_store_core::{Freshness, Timestamp};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
 use woad_identity::access_blocker::AccessBlocker;
+use woad_identity::aup::{AcceptableUsePolicy, SignAupError};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
 use woad_identity::pending::{self, LivePendingSignIn, SignAupStepError};
-use woad_identity::aup::{AcceptableUsePolicy, SignAupError};
 
 use super::choose_password::finish;
+use crate::aup::{SignAupForm, load_current, parse_version, render};
 use crate::error::PageError;
-use crate::return_target::ReturnTarget;
-use crate::aup::{SignAupForm, load_current, render, parse_version};
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 use crate::{language, page};
 
 const PATH: &str = "/login/rules";
@@ -34,11 +34,18 @@ async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingAupS
     let found = visit
         .view(Freshness::Linearizable, |view| {
             let Ok(pending) = pending::validate(view, &visit.call.realm.key, &token)? else { return Ok(None) };
-            let aup = load_current(view, visit)?.filter(|_| pending.required_action == Some(AccessBlocker::RulesUnsigned));
+            let aup =
+                load_current(view, visit)?.filter(|_| pending.required_action == Some(AccessBlocker::RulesUnsigned));
             let Some(aup) = aup else { return Ok(None) };
             // An expired return target does not invalidate the sign-in.
             let return_target = ReturnTarget::open(view, &visit.call.realm, &pending.record.return_to)?;
-            Ok(Some(PendingAupStep { token, pending, rules: aup, onwards: return_target, now: raft_store_core::Read::now(view) }))
+            Ok(Some(PendingAupStep {
+                token,
+                pending,
+                rules: aup,
+                onwards: return_target,
+                now: raft_store_core::Read::now(view),
+            }))
         })
         .await?;
     if let Some(return_target) = found.as_ref().and_then(|step| step.onwards.as_ref()) {
@@ -47,14 +54,19 @@ async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingAupS
     Ok(found)
 }
 
-async fn render_form(visit: &PageRequest, step: &PendingAupStep, status_and_error: (StatusCode, Option<String>)) -> Result<Response, PageError> {
+async fn render_form(
+    visit: &PageRequest,
+    step: &PendingAupStep,
+    status_and_error: (StatusCode, Option<String>),
+) -> Result<Response, PageError> {
     let request = step.onwards.as_ref().and_then(ReturnTarget::request);
     let form = SignAupForm {
         // The form is bound to this sign-in, because another user may start one in the same browser.
         csrf: visit.bind_csrf_to(&step.token).await?.proof,
         ..SignAupForm::new(visit.lang, PATH, &step.pending.user.row, &step.rules, step.now)
     };
-    render(visit, &step.rules, Ok(form), status_and_error, request.is_some_and(|request| request.redirects_to_client)).await
+    render(visit, &step.rules, Ok(form), status_and_error, request.is_some_and(|request| request.redirects_to_client))
+        .await
 }
 
 /// Handles `GET /login/rules`. Without a sign-in pending at this step, it redirects to a new one.

@@ -12,14 +12,14 @@ use woad_identity::pending::{self, ChosenPassword, LivePendingSignIn};
 use woad_identity::realm;
 use woad_identity::signin::SignInProgress;
 
-use super::{redirect, new_session, url_after_password_change};
+use super::{new_session, redirect_after_login, url_after_password_change};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::message_with_two_texts;
 use crate::new_password::PasswordPrompt;
-use crate::return_target::ReturnTarget;
 use crate::page_request::PageRequest;
-use crate::{language, new_password, page, layout};
+use crate::return_target::ReturnTarget;
+use crate::{language, layout, new_password, page};
 
 /// The pending sign-in in this browser that waits for a new password.
 struct PendingPasswordStep {
@@ -58,7 +58,12 @@ async fn render(
     let request = step.onwards.as_ref().and_then(ReturnTarget::request);
     let prompt = PasswordPrompt {
         title: "login-choose-title",
-        words: message_with_two_texts(visit.lang, "login-choose-words", ("user", user_name), ("organisation", &organisation)),
+        words: message_with_two_texts(
+            visit.lang,
+            "login-choose-words",
+            ("user", user_name),
+            ("organisation", &organisation),
+        ),
         user_name,
         redirects_to_client: request.is_some_and(|request| request.redirects_to_client),
         sign_in: Some(&step.token),
@@ -98,7 +103,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let chosen = ChosenPassword { hash: new_password::hash(&visit, new).await?, replaces_revision: replaced_revision };
     let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
     let (realm, token) = (&visit.call.realm.key, &step.token);
-    let set = visit.transact(|tx| pending::choose_password(tx, realm, token, &chosen, next_token.hash(), &caller)).await?;
+    let set =
+        visit.transact(|tx| pending::choose_password(tx, realm, token, &chosen, next_token.hash(), &caller)).await?;
     set.map_err(|_| visit.fail(PageErrorKind::Stale))?;
     let finished = finish(&visit, &next_token, step.onwards.as_ref()).await;
     Ok(finished.unwrap_or_else(|_| sign_in_again(&step)))

@@ -14,10 +14,10 @@ use super::choose_password::finish;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::message_with_text;
-use crate::return_target::ReturnTarget;
-use crate::profile_page::{self, ProfilePageContent};
 use crate::page_request::PageRequest;
-use crate::{language, page, profile_inputs, layout};
+use crate::profile_page::{self, ProfilePageContent};
+use crate::return_target::ReturnTarget;
+use crate::{language, layout, page, profile_inputs};
 
 /// The pending sign-in in this browser that waits for a complete profile.
 struct PendingProfileStep {
@@ -59,7 +59,12 @@ async fn render(
     let page = ProfilePageContent {
         title: "profile-missing-title",
         submit: "profile-go-on",
-        words: message_with_text(lang, "profile-missing-words", "organisation", &layout::organisation_name(&visit.call.realm)),
+        words: message_with_text(
+            lang,
+            "profile-missing-words",
+            "organisation",
+            &layout::organisation_name(&visit.call.realm),
+        ),
         inputs: step.missing.iter().map(input).collect(),
     };
     let binding = (visit.bind_csrf_to(&step.token).await?, request.is_some_and(|request| request.redirects_to_client));

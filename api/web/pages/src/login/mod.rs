@@ -1,19 +1,19 @@
 //! `/login`: username and password on one page, and a page for each action that may be required after that.
 
 mod attempt;
+mod aup;
 mod choose_password;
 mod complete_profile;
-mod redirect;
 pub(crate) mod provider;
-mod aup;
+mod redirect;
 mod show;
 mod submit;
 
 pub(crate) use attempt::{begin_attempt, new_session, record_rejection, verify_password};
+pub(crate) use aup::{show as show_rules, submit as sign_rules};
 pub(crate) use choose_password::{finish, show as show_choice, submit as choose_password};
 pub(crate) use complete_profile::{show as show_profile, submit as complete_profile};
 pub(crate) use redirect::{redirect_after_login, required_action_path};
-pub(crate) use aup::{show as show_rules, submit as sign_rules};
 pub(crate) use show::{show, url_after_password_change};
 pub(crate) use submit::submit;
 
@@ -29,10 +29,10 @@ use woad_ui::urls;
 
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
-use crate::html::{message_with_text, internal_link};
-use crate::return_target::{ReturnTarget, PendingAuthorization};
+use crate::html::{internal_link, message_with_text};
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
+use crate::return_target::{PendingAuthorization, ReturnTarget};
 use crate::{certificate, factor, forgot_password, page, support};
 
 #[derive(Template)]
@@ -77,20 +77,38 @@ struct LoginPageState {
     username: String,
 }
 
-async fn render(visit: &PageRequest, return_target: Option<ReturnTarget>, state: LoginPageState) -> Result<Response, PageError> {
+async fn render(
+    visit: &PageRequest,
+    return_target: Option<ReturnTarget>,
+    state: LoginPageState,
+) -> Result<Response, PageError> {
     let binding = visit.bind_csrf().await?;
     let loaded = visit.view(Freshness::Local, |view| {
-        let (realm, requested_domain) = (&visit.call.realm.key, visit.call.query.get("organisation").unwrap_or_default());
-        let user_organisation =
-            organisation::find_by_domain(view, realm, if state.username.contains('@') { &state.username } else { requested_domain })?;
+        let (realm, requested_domain) =
+            (&visit.call.realm.key, visit.call.query.get("organisation").unwrap_or_default());
+        let user_organisation = organisation::find_by_domain(
+            view,
+            realm,
+            if state.username.contains('@') { &state.username } else { requested_domain },
+        )?;
         let source_id = user_organisation.as_ref().map(|user_organisation| user_organisation.row.source.as_str());
-        let providers = provider::list_buttons(visit, view, Some(return_target.as_ref().map_or("", ReturnTarget::continuation)), source_id)?;
-        let (finds, shell) =
-            (user_organisation.is_none() && organisation::has_any(view, realm)?, visit.shell(view)?.with_organisation(user_organisation));
+        let providers = provider::list_buttons(
+            visit,
+            view,
+            Some(return_target.as_ref().map_or("", ReturnTarget::continuation)),
+            source_id,
+        )?;
+        let (finds, shell) = (
+            user_organisation.is_none() && organisation::has_any(view, realm)?,
+            visit.shell(view)?.with_organisation(user_organisation),
+        );
         Ok((shell, signin::accepts_certificates(view), factor::passkey_offered(visit, view), providers, finds))
     });
     let (shell, certificates, passkeys, providers, finds_organisation) = loaded.await?;
-    let query = return_target.as_ref().map(|return_target| format!("?continue={}", return_target.continuation())).unwrap_or_default();
+    let query = return_target
+        .as_ref()
+        .map(|return_target| format!("?continue={}", return_target.continuation()))
+        .unwrap_or_default();
     let certificate =
         (certificates && certificate::certificate_host(visit).is_some()).then(|| format!("/login/certificate{query}"));
     let pending: Option<&PendingAuthorization> = return_target.as_ref().and_then(ReturnTarget::request);
@@ -99,10 +117,13 @@ async fn render(visit: &PageRequest, return_target: Option<ReturnTarget>, state:
     let realm = &visit.call.realm.row;
     let reset_url = forgot_password::page_url(realm, &state.username);
     // The forgotten-password text may already link to the help page.
-    let help = shell.help.clone().filter(|help| reset_url.is_some() || support::contact_href(realm).as_ref() != Some(help));
+    let help =
+        shell.help.clone().filter(|help| reset_url.is_some() || support::contact_href(realm).as_ref() != Some(help));
     let forgot = match reset_url {
         Some(href) => internal_link(&href, &visit.lang.text("forgotten-link")),
-        None => support::contact_message(visit.lang, realm, &shell.organisation, "login-forgot", "login-forgot-general"),
+        None => {
+            support::contact_message(visit.lang, realm, &shell.organisation, "login-forgot", "login-forgot-general")
+        }
     };
     // INDIGO IAM's parameter.
     let is_form_requested = visit.call.query.get("sll") == Some("y") || visit.call.parts.method == Method::POST;

@@ -5,11 +5,11 @@ use http::header::SET_COOKIE;
 use woad_http::{cookie, session_cookie};
 use woad_identity::access_blocker::AccessBlocker;
 use woad_identity::opaque::OpaqueToken;
-use woad_identity::signin::{DEVICE_COOKIE_LIFETIME, SignInProgress, CompletedSignIn};
+use woad_identity::signin::{CompletedSignIn, DEVICE_COOKIE_LIFETIME, SignInProgress};
 
 use crate::page;
-use crate::return_target::ReturnTarget;
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 
 /// Returns the path of the page on which the user completes a required action.
 pub(crate) const fn required_action_path(blocker: AccessBlocker) -> &'static str {
@@ -49,7 +49,12 @@ pub(crate) fn redirect_after_login(
     }
 }
 
-fn redirect_with_session(visit: &PageRequest, location: &str, token: &OpaqueToken, signed_in: &CompletedSignIn) -> Response {
+fn redirect_with_session(
+    visit: &PageRequest,
+    location: &str,
+    token: &OpaqueToken,
+    signed_in: &CompletedSignIn,
+) -> Response {
     visit.services.stats.record_login(&visit.call.realm.key, signed_in);
     let mut response = page::see_other(location);
     let pending = visit.call.cookie(cookie::SIGN_IN).and_then(|_| cookie::SIGN_IN.clear());

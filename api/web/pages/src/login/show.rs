@@ -6,10 +6,10 @@ use url::form_urlencoded::Serializer;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 
-use super::{LoginPageState, render, provider};
+use super::{LoginPageState, provider, render};
 use crate::error::PageError;
-use crate::return_target::ReturnTarget;
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 use crate::{language, page};
 
 /// The parameter that prefills the username, as in OpenID Connect.
@@ -40,8 +40,14 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     if let Some(return_target) = &return_target {
         visit.set_language(return_target.ui_locales());
     }
-    let (issuer, continuation) = (visit.call.query.get("aarc_idp_hint"), return_target.as_ref().map_or("", ReturnTarget::continuation));
-    let load = |view: &View<'_>| Ok((provider::redirect_to_hinted(&visit, view, issuer, continuation)?, provider::failure_message(&visit, view)?));
+    let (issuer, continuation) =
+        (visit.call.query.get("aarc_idp_hint"), return_target.as_ref().map_or("", ReturnTarget::continuation));
+    let load = |view: &View<'_>| {
+        Ok((
+            provider::redirect_to_hinted(&visit, view, issuer, continuation)?,
+            provider::failure_message(&visit, view)?,
+        ))
+    };
     let error = match visit.view(Freshness::Local, load).await? {
         (Some(to_provider), _) => return Ok(to_provider),
         (None, error) => error,
@@ -61,6 +67,11 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     };
     let hint = return_target.as_ref().and_then(ReturnTarget::request).and_then(|pending| pending.request.login_hint());
     let username = hint.or_else(|| visit.call.query.get(LOGIN_HINT)).unwrap_or_default().to_owned();
-    let state = LoginPageState { notice: notice.map(|key| visit.lang.text(key)), refusal: error, username, ..LoginPageState::default() };
+    let state = LoginPageState {
+        notice: notice.map(|key| visit.lang.text(key)),
+        refusal: error,
+        username,
+        ..LoginPageState::default()
+    };
     render(&visit, return_target, state).await
 }

@@ -12,20 +12,24 @@ use woad_identity::text;
 use zeroize::Zeroizing;
 
 use super::attempt::{LoginError, sign_in};
-use super::{LoginPageState, render, redirect};
+use super::{LoginPageState, redirect_after_login, render};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
-use crate::return_target::ReturnTarget;
 use crate::page_request::PageRequest;
-use crate::{time_format, page};
+use crate::return_target::ReturnTarget;
+use crate::{page, time_format};
 
 /// Handles the sign-in form. A rejected sign-in gets the same message whatever the reason, which is only logged.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let mut visit = PageRequest::new(services, call);
     let (has_valid_csrf, return_target) = visit
         .view(Freshness::Local, |view| {
-            let return_target =
-                visit.call.form.get("continue").map(|text| ReturnTarget::open(view, &visit.call.realm, text)).transpose()?;
+            let return_target = visit
+                .call
+                .form
+                .get("continue")
+                .map(|text| ReturnTarget::open(view, &visit.call.realm, text))
+                .transpose()?;
             Ok((visit.call.has_valid_csrf(view)?, return_target))
         })
         .await?;
@@ -43,7 +47,12 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         // The page was open for too long, or another site sent the form: nothing is checked, and the entered username
         // is kept.
         let error = Some(lang.text("shell-expired"));
-        return render(&visit, return_target, LoginPageState { status: StatusCode::FORBIDDEN, refusal: error, ..state }).await;
+        return render(
+            &visit,
+            return_target,
+            LoginPageState { status: StatusCode::FORBIDDEN, refusal: error, ..state },
+        )
+        .await;
     }
     if visit.call.form.has("find") {
         let found = visit
@@ -53,7 +62,12 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             return render(&visit, return_target, state).await;
         }
         let errors = FormErrors::single("username", lang.text("login-no-organisation"));
-        return render(&visit, return_target, LoginPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..state }).await;
+        return render(
+            &visit,
+            return_target,
+            LoginPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..state },
+        )
+        .await;
     }
     let password = Zeroizing::new(visit.call.form.get("password").unwrap_or_default().to_owned());
     let mut errors = FormErrors::empty();
@@ -64,7 +78,12 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         errors.push("password", lang.text("login-need-password"));
     }
     if !errors.is_empty() {
-        return render(&visit, return_target, LoginPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..state }).await;
+        return render(
+            &visit,
+            return_target,
+            LoginPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..state },
+        )
+        .await;
     }
 
     match sign_in(&visit, &username, password, return_target.as_ref().map(ReturnTarget::continuation)).await {

@@ -22,7 +22,9 @@ const MAX_AGE: Duration = woad_identity::csrf::MAX_FORM_AGE;
 pub(crate) fn sealed_start_time(visit: &PageRequest, read: &impl Read) -> Result<String, AbortError> {
     let realm = &visit.call.realm.key;
     match visit.call.form.get(START_TIME_FIELD) {
-        Some(text) if continuation::verify(read, realm, ContinuationKind::PublicForm, text, MAX_AGE)?.is_some() => Ok(text.to_owned()),
+        Some(text) if continuation::verify(read, realm, ContinuationKind::PublicForm, text, MAX_AGE)?.is_some() => {
+            Ok(text.to_owned())
+        }
         _ => continuation::sign(read, realm, ContinuationKind::PublicForm, &[]),
     }
 }

@@ -19,7 +19,7 @@ use woad_ui::login_redirect;
 use super::status;
 use crate::error::PageError;
 use crate::page_request::PageRequest;
-use crate::{language, emailed_link, page};
+use crate::{emailed_link, language, page};
 
 /// The field of the button with which an existing member claims the registration request.
 const CLAIM_FIELD: &str = "mine";

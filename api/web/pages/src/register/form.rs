@@ -5,18 +5,18 @@ use askama::filters::Safe;
 use raft_store_core::{AbortError, Read};
 use woad_enrolment::{OfferedGroup, list_offered_groups};
 use woad_http::Form;
-use woad_identity::realm::{FieldRequirement, ProfileField, ProfileFields};
 use woad_identity::aup;
+use woad_identity::realm::{FieldRequirement, ProfileField, ProfileFields};
 use woad_identity::user::CertificateIdentity;
 
 use super::bot_check;
 use crate::certificate;
 use crate::form_errors::FormErrors;
 use crate::html::aup_acceptance;
-use crate::input::{FormInput, InputKind};
-use crate::profile_inputs;
 use crate::i18n::Lang;
+use crate::input::{FormInput, InputKind};
 use crate::page_request::PageRequest;
+use crate::profile_inputs;
 
 /// The names of the fields that every realm has.
 pub(super) const GIVEN_NAME: &str = "given_name";
@@ -101,9 +101,11 @@ impl RegistrationForm {
             notes: build_notes_input(lang, spec, submitted(NOTES)),
             show_certificate: match (&certificate, spec.fields.certificate()) {
                 (Some(_), _) | (None, FieldRequirement::Hidden) => None,
-                (None, FieldRequirement::Mandatory | FieldRequirement::Optional) => certificate::certificate_host(visit).map(|host| {
-                    format!("https://{}{}?{CERTIFICATE}=true", host.as_str(), visit.call.parts.uri.path())
-                }),
+                (None, FieldRequirement::Mandatory | FieldRequirement::Optional) => {
+                    certificate::certificate_host(visit).map(|host| {
+                        format!("https://{}{}?{CERTIFICATE}=true", host.as_str(), visit.call.parts.uri.path())
+                    })
+                }
             },
             rules: aup::get(read, &visit.call.realm.key)?.map(|_| aup_acceptance(lang)),
             certificate: certificate.map(|result| result.map(|result| result.subject.to_openssl_form())),
@@ -122,7 +124,12 @@ impl RegistrationForm {
     }
 }
 
-pub(super) fn build_inputs(lang: Lang, form: &Form, spec: &RegistrationFormSpec, prefill: &RegistrationPrefill) -> Vec<FormInput> {
+pub(super) fn build_inputs(
+    lang: Lang,
+    form: &Form,
+    spec: &RegistrationFormSpec,
+    prefill: &RegistrationPrefill,
+) -> Vec<FormInput> {
     let value = |name: &str, default: &str| form.get(name).unwrap_or(default).to_owned();
     let (given, family) = prefill.name.rsplit_once(' ').unwrap_or((&prefill.name, ""));
     let mut all = vec![
@@ -166,7 +173,8 @@ fn group_options(lang: Lang, groups: &[OfferedGroup], selected: &str) -> Vec<Gro
     if groups.is_empty() {
         return Vec::new();
     }
-    let none = GroupOption { value: String::new(), words: lang.text("register-group-none"), chosen: selected.is_empty() };
+    let none =
+        GroupOption { value: String::new(), words: lang.text("register-group-none"), chosen: selected.is_empty() };
     let to_option = |group: &OfferedGroup| {
         let value = group.id.to_string();
         GroupOption { chosen: value == selected, words: group.full_name.clone(), value }

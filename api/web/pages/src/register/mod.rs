@@ -1,19 +1,19 @@
 //! `/register`: users request an account. No response reveals whether a member already has the email address; only the
 //! email does.
 
-mod submission;
+mod bot_check;
 mod confirm;
 mod form;
-mod bot_check;
 mod show;
 mod status;
+mod submission;
 mod submit;
 
-pub(crate) use submission::{RegistrationSubmission, to_form_errors};
+pub(crate) use bot_check::is_suspected_bot;
 pub(crate) use confirm::{show as show_confirmation, submit as confirm};
 pub(crate) use form::{RegistrationForm, RegistrationFormSpec, RegistrationPrefill};
-pub(crate) use bot_check::is_suspected_bot;
 pub(crate) use show::show;
+pub(crate) use submission::{RegistrationSubmission, to_form_errors};
 pub(crate) use submit::submit;
 
 use askama::Template;
@@ -27,9 +27,9 @@ use woad_identity::realm::RegistrationMode;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::{message_with_text, message_with_two_texts};
+use crate::layout::PageLayout;
 use crate::login::provider;
 use crate::message::{self, PageMessage};
-use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
 use crate::{page, support};
 
@@ -67,12 +67,19 @@ async fn render(
             .session(view)?
             .map(|session| message_with_text(lang, "register-signed-in", "user", &session.user().row.user_name));
         let identity = provider::read_unlinked_identity(visit, view)?.filter(|identity| identity.may_apply);
-        let prefill =
-            identity.as_ref().map(|identity| RegistrationPrefill { email: identity.email.clone(), name: identity.name.clone() });
+        let prefill = identity
+            .as_ref()
+            .map(|identity| RegistrationPrefill { email: identity.email.clone(), name: identity.name.clone() });
         let form_spec = (&RegistrationFormSpec::for_public(visit, view)?, &prefill.unwrap_or_default());
         Ok(RegisterPage {
-            arrival: identity
-                .map(|it| message_with_two_texts(lang, "provider-register", ("provider", &it.provider), ("name", it.display_label()))),
+            arrival: identity.map(|it| {
+                message_with_two_texts(
+                    lang,
+                    "provider-register",
+                    ("provider", &it.provider),
+                    ("name", it.display_label()),
+                )
+            }),
             title: lang.with("register-title", "organisation", shell.organisation.as_str()),
             course: next_steps_key,
             member,
@@ -92,7 +99,8 @@ async fn render(
 async fn render_closed(visit: &PageRequest) -> Result<Response, PageError> {
     let (lang, realm) = (visit.lang, &visit.call.realm);
     let organisation = crate::layout::organisation_name(realm);
-    let contact = support::contact_message(lang, &realm.row, &organisation, "register-closed", "register-closed-general");
+    let contact =
+        support::contact_message(lang, &realm.row, &organisation, "register-closed", "register-closed-general");
     let message = PageMessage {
         title: lang.text("register-closed-title"),
         words: vec![contact],

@@ -12,10 +12,10 @@ use woad_identity::registration::{RegistrationRequest, RequestStatus};
 use super::confirm::LinkedRegistration;
 use crate::error::PageError;
 use crate::html::{message_with_text, plain};
-use crate::layout::PageLayout;
 use crate::i18n::Lang;
+use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
-use crate::{login_redirect, time_format, page};
+use crate::{login_redirect, page, time_format};
 
 #[derive(Template)]
 #[template(path = "confirm.html")]
@@ -59,10 +59,16 @@ fn describe_status(lang: Lang, linked: &LinkedRegistration, organisation: &str, 
     let row: &RegistrationRequest = &linked.request.row;
     let render_message = |key| message_with_text(lang, key, "organisation", organisation);
     match linked.status {
-        RequestStatus::New => StatusText { title: "confirm-title", words: vec![render_message("confirm-words")], onwards: None },
+        RequestStatus::New => {
+            StatusText { title: "confirm-title", words: vec![render_message("confirm-words")], onwards: None }
+        }
         RequestStatus::Confirmed => {
             let since = lang.with("confirm-since", "day", time_format::format_date(lang, row.created_ms).words);
-            StatusText { title: "confirm-waits-title", words: vec![render_message("confirm-waits"), plain(&since)], onwards: None }
+            StatusText {
+                title: "confirm-waits-title",
+                words: vec![render_message("confirm-waits"), plain(&since)],
+                onwards: None,
+            }
         }
         RequestStatus::Approved => {
             let (key, url, label_key) = if linked.sets_password {
@@ -72,7 +78,11 @@ fn describe_status(lang: Lang, linked: &LinkedRegistration, organisation: &str, 
                 ("confirm-approved", "/login".to_owned(), "login-title")
             };
             let paragraphs = vec![message_with_text(lang, key, "user", &row.user_name)];
-            StatusText { title: "confirm-approved-title", words: paragraphs, onwards: Some((url, lang.text(label_key))) }
+            StatusText {
+                title: "confirm-approved-title",
+                words: paragraphs,
+                onwards: Some((url, lang.text(label_key))),
+            }
         }
         RequestStatus::Rejected => {
             StatusText { title: "confirm-refused-title", words: vec![render_message("confirm-refused")], onwards: None }
@@ -81,7 +91,12 @@ fn describe_status(lang: Lang, linked: &LinkedRegistration, organisation: &str, 
 }
 
 /// Determines whether the visitor is signed in as the member that the applicant may be.
-fn check_member_session(visit: &PageRequest, read: &impl Read, member: UserId, row: &RegistrationRequest) -> Result<MemberSession, AbortError> {
+fn check_member_session(
+    visit: &PageRequest,
+    read: &impl Read,
+    member: UserId,
+    row: &RegistrationRequest,
+) -> Result<MemberSession, AbortError> {
     let Some(session) = visit.session(read)? else { return Ok(MemberSession::SignedOut) };
     let user = session.user();
     let render_message = |key| message_with_text(visit.lang, key, "user", &user.row.user_name);
@@ -107,14 +122,17 @@ pub(super) async fn render(
     let continuation = login_redirect::create_continuation(visit, path).await?;
     let template = visit.view(Freshness::Local, |view| {
         let shell = visit.shell(view)?;
-        let StatusText { title, words: paragraphs, onwards: mut next_link } = describe_status(lang, linked, &shell.organisation, path);
+        let StatusText { title, words: paragraphs, onwards: mut next_link } =
+            describe_status(lang, linked, &shell.organisation, path);
         let prompt = match (linked.status, row.member()?) {
             (RequestStatus::New, _) => Some(ApplicantPrompt::ConfirmRegistration {
                 name: row.full_name(),
                 user_name: row.user_name.clone(),
                 email: row.email.clone(),
             }),
-            (RequestStatus::Confirmed, Some(member_id)) => Some(ApplicantPrompt::ClaimAccount(check_member_session(visit, view, member_id, row)?)),
+            (RequestStatus::Confirmed, Some(member_id)) => {
+                Some(ApplicantPrompt::ClaimAccount(check_member_session(visit, view, member_id, row)?))
+            }
             _ => None,
         };
         if matches!(prompt, Some(ApplicantPrompt::ClaimAccount(MemberSession::SignedOut))) {

@@ -4,10 +4,11 @@ use woad_enrolment::registration::NewRegistration;
 use woad_identity::GroupId;
 use woad_identity::realm::{FieldRequirement, ProfileField};
 use woad_identity::text::trim;
-use woad_identity::{DomainError, ClassifiedError};
+use woad_identity::{ClassifiedError, DomainError};
 
 use super::form::{
-    RegistrationFormSpec, EMAIL, RegistrationPrefill, FAMILY_NAME, GIVEN_NAME, GROUP, NOTES, USER_NAME, build_inputs, build_notes_input, attached_certificate,
+    EMAIL, FAMILY_NAME, GIVEN_NAME, GROUP, NOTES, RegistrationFormSpec, RegistrationPrefill, USER_NAME,
+    attached_certificate, build_inputs, build_notes_input,
 };
 use crate::form_errors::FormErrors;
 use crate::i18n::Lang;
@@ -21,7 +22,9 @@ impl RegistrationSubmission {
     pub(crate) fn parse(visit: &PageRequest, form_spec: &RegistrationFormSpec) -> Result<Self, FormErrors> {
         let (lang, form) = (visit.lang, &visit.call.form);
         let value = |name: &str| trim(form.get(name).unwrap_or_default()).replace("\r\n", "\n");
-        let all_inputs = build_inputs(lang, form, form_spec, &RegistrationPrefill::default()).into_iter().chain(build_notes_input(lang, form_spec, value(NOTES)));
+        let all_inputs = build_inputs(lang, form, form_spec, &RegistrationPrefill::default())
+            .into_iter()
+            .chain(build_notes_input(lang, form_spec, value(NOTES)));
         let mut errors = FormErrors::empty();
         for input in all_inputs.filter(|input| input.required && trim(&input.value).is_empty()) {
             let message = lang.with("register-missing", "field", input.label);
@@ -68,7 +71,11 @@ fn field_for_scim_attribute(form_spec: &RegistrationFormSpec, scim: &str) -> Opt
 }
 
 /// Converts a rejected registration to messages: one for the whole form, or one beside the invalid field.
-pub(crate) fn to_form_errors(lang: Lang, form_spec: &RegistrationFormSpec, error: &(impl ClassifiedError + Clone)) -> (Option<String>, FormErrors) {
+pub(crate) fn to_form_errors(
+    lang: Lang,
+    form_spec: &RegistrationFormSpec,
+    error: &(impl ClassifiedError + Clone),
+) -> (Option<String>, FormErrors) {
     let DomainError { code, field: scim, .. } = DomainError::from(error.clone());
     let message = match code {
         "name-taken" => return (None, FormErrors::single(USER_NAME, lang.text("register-name-taken"))),

@@ -11,7 +11,7 @@ use woad_http::{Services, cookie};
 use woad_identity::ids::{RequestId, UserId};
 use woad_identity::realm;
 
-use super::{RegistrationSubmission, RegistrationFormSpec, render, to_form_errors, bot_check};
+use super::{RegistrationFormSpec, RegistrationSubmission, bot_check, render, to_form_errors};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::login::provider;
@@ -23,7 +23,11 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let visit = PageRequest::new(services, call);
     let (has_valid_csrf, is_bot, form_spec) = visit
         .view(Freshness::Local, |view| {
-            Ok((visit.call.has_valid_csrf(view)?, bot_check::is_suspected_bot(&visit, view)?, RegistrationFormSpec::for_public(&visit, view)?))
+            Ok((
+                visit.call.has_valid_csrf(view)?,
+                bot_check::is_suspected_bot(&visit, view)?,
+                RegistrationFormSpec::for_public(&visit, view)?,
+            ))
         })
         .await?;
     if !has_valid_csrf {
@@ -31,7 +35,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render(&visit, (StatusCode::FORBIDDEN, form_error), FormErrors::empty()).await;
     }
     let identity = visit.view(Freshness::Local, |view| provider::read_unlinked_identity(&visit, view)).await?;
-    let account_elsewhere = identity.filter(|identity| identity.may_apply).map(|identity| identity.to_linked_identity());
+    let account_elsewhere =
+        identity.filter(|identity| identity.may_apply).map(|identity| identity.to_linked_identity());
     let new = match RegistrationSubmission::parse(&visit, &form_spec) {
         Ok(RegistrationSubmission(new)) => NewRegistration { upstream_account: account_elsewhere, ..new },
         Err(errors) => return render(&visit, (StatusCode::BAD_REQUEST, None), errors).await,

@@ -9,7 +9,7 @@ use woad_http::cookie;
 use woad_identity::opaque::OpaqueToken;
 
 use crate::error::PageError;
-use crate::html::{message_with_text, escape_text, plain};
+use crate::html::{escape_text, message_with_text, plain};
 use crate::message::{self, PageMessage};
 use crate::page_request::PageRequest;
 
@@ -40,7 +40,11 @@ pub(crate) async fn render_rejection(
 /// Sends the browser to the logout URL of the party with this name, and stores `cookie_value` in a cookie until it returns.
 /// This is a page with a `Refresh` header, not a redirect, because browsers do not let our forms redirect to other
 /// sites.
-pub(crate) async fn render_external_logout(visit: &PageRequest, (name, url): (&str, String), cookie_value: &str) -> Result<Response, PageError> {
+pub(crate) async fn render_external_logout(
+    visit: &PageRequest,
+    (name, url): (&str, String),
+    cookie_value: &str,
+) -> Result<Response, PageError> {
     let (lang, refresh) = (visit.lang, HeaderValue::from_str(&format!("0; url={url}")));
     let message = PageMessage {
         title: lang.text("saml-leaving-title"),

@@ -28,7 +28,13 @@ impl ScenarioRun {
     }
 
     /// Waits until a field of the node's backup status satisfies the predicate.
-    async fn wait_for_backup_status(&self, target: usize, description: &str, field: &str, predicate: fn(&Value) -> bool) -> Result<()> {
+    async fn wait_for_backup_status(
+        &self,
+        target: usize,
+        description: &str,
+        field: &str,
+        predicate: fn(&Value) -> bool,
+    ) -> Result<()> {
         let node = self.node(target)?;
         let poll = async || node.status().await.ok()?.get("backups")?.get(field).is_some_and(predicate).then_some(());
         eventually(description, BACKUP_TIMEOUT, poll).await.map(drop)
@@ -73,7 +79,8 @@ pub(super) async fn target_outage(ctx: &mut ScenarioRun) -> Result<()> {
     ctx.wait_for_compaction(follower).await?;
     ctx.node_mut(leader)?.kill().await?;
     let survivors = ctx.fixture.running_nodes();
-    let new_leader = ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
+    let new_leader =
+        ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
     let until_index = ctx.node(new_leader)?.status_number("applied").await?;
     ctx.wait_for_compaction(new_leader).await?;
     ctx.restart_node(leader).await?;
@@ -93,7 +100,8 @@ pub(super) async fn target_outage(ctx: &mut ScenarioRun) -> Result<()> {
     let proof = ctx.restore_to_scratch_dir(new_leader, &full_dir, target, &["--prove"])?;
     let from = proof.pointer("/proven/from");
     if from != first_backup.as_ref() {
-        ctx.violations.push(Violation::new("I19", format!("the shipped log has a gap: it is only continuous from {from:?}")));
+        ctx.violations
+            .push(Violation::new("I19", format!("the shipped log has a gap: it is only continuous from {from:?}")));
     }
     ctx.run_woadctl(new_leader, &["settings", "unset", "backup", "--yes"]).map(drop)
 }

@@ -6,17 +6,17 @@
 //! it remains one small write. A job moves marked entries into the [outbox](crate::outbox), and each delivery attempt
 //! signs a fresh logout token with [`logout_token`].
 
+mod logout_token;
+mod notify;
 mod record;
 mod sid;
-mod notify;
-mod logout_token;
 
 #[cfg(test)]
 mod tests;
 
-pub use record::{LogoutsDue, SessionParticipant, SessionParticipants, SessionClients};
-pub use sid::client_sid;
-pub use notify::{list_due, enqueue_notifications};
 pub use logout_token::sign_logout_token;
+pub use notify::{enqueue_notifications, list_due};
+pub use record::{LogoutsDue, SessionClients, SessionParticipant, SessionParticipants};
+pub use sid::client_sid;
 
-pub(crate) use record::{mark_ended, get, add_participant, put};
+pub(crate) use record::{add_participant, get, mark_ended, put};

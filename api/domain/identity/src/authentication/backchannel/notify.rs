@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Read as _, Table as _, Tx, TxDecision, View};
 
 use super::record::{LogoutsDue, SessionClients, get, put};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::outbox::{self, MessageContent, LogoutContent, NewMessage, Priority};
+use crate::outbox::{self, LogoutContent, MessageContent, NewMessage, Priority};
 use crate::{client, realm};
 
 /// The number of messages that one transaction writes.
@@ -33,10 +33,16 @@ pub fn list_due(view: &View<'_>, limit: usize) -> Result<Vec<(RealmId, UserId)>,
 ///
 /// # Errors
 /// When storage fails.
-pub fn enqueue_notifications(tx: &mut Tx<'_>, key: &(RealmId, UserId), mut random: [u8; 10]) -> Result<TxDecision<()>, AbortError> {
+pub fn enqueue_notifications(
+    tx: &mut Tx<'_>,
+    key: &(RealmId, UserId),
+    mut random: [u8; 10],
+) -> Result<TxDecision<()>, AbortError> {
     let mut entries = get(tx, key)?;
     for number in 0..BATCH_SIZE {
-        let Some(entry) = entries.iter().position(|entry| entry.ended).map(|position| entries.remove(position)) else { break };
+        let Some(entry) = entries.iter().position(|entry| entry.ended).map(|position| entries.remove(position)) else {
+            break;
+        };
         let id = ClientId::parse(&entry.client).map_err(|_| AbortError::corrupt("client of a session"))?;
         let url = client::get(tx, &key.0, &id)?.map(|client| client.row.backchannel_logout_uri).unwrap_or_default();
         let content = MessageContent::Logout(LogoutContent {

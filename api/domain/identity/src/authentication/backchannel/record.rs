@@ -1,6 +1,6 @@
 //! The clients to notify when a user's sessions end.
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read, Table, TableId, Timestamp, Tx};
 use woad_saml::NameId;
 
 use crate::ids::{ClientId, RealmId, UserId};
@@ -94,7 +94,11 @@ pub(crate) fn get(read: &impl Read, key: &(RealmId, UserId)) -> Result<Vec<Sessi
     Ok(entries)
 }
 
-pub(crate) fn put(tx: &mut Tx<'_>, key: &(RealmId, UserId), entries: Vec<SessionParticipant>) -> Result<(), AbortError> {
+pub(crate) fn put(
+    tx: &mut Tx<'_>,
+    key: &(RealmId, UserId),
+    entries: Vec<SessionParticipant>,
+) -> Result<(), AbortError> {
     if entries.is_empty() {
         tx.delete::<SessionClients>(key)?;
     } else {
@@ -131,7 +135,11 @@ pub(crate) fn add_participant(
 }
 
 /// Marks the entries of a user's sessions whose `sid` matches as ended. Writes nothing if there are none.
-pub(crate) fn mark_ended(tx: &mut Tx<'_>, key: &(RealmId, UserId), matches_sid: impl Fn(&str) -> bool) -> Result<(), AbortError> {
+pub(crate) fn mark_ended(
+    tx: &mut Tx<'_>,
+    key: &(RealmId, UserId),
+    matches_sid: impl Fn(&str) -> bool,
+) -> Result<(), AbortError> {
     let mut entries = get(tx, key)?;
     let mut changed = false;
     for entry in entries.iter_mut().filter(|entry| !entry.ended && matches_sid(&entry.sid)) {

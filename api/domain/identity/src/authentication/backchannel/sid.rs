@@ -11,7 +11,12 @@ use crate::token::pairwise;
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn client_sid(read: &impl Read, client: &StoredRecord<Clients>, user: UserId, sid: &str) -> Result<String, AbortError> {
+pub fn client_sid(
+    read: &impl Read,
+    client: &StoredRecord<Clients>,
+    user: UserId,
+    sid: &str,
+) -> Result<String, AbortError> {
     let (realm, id) = &client.key;
     let participants = get(read, &(realm.clone(), user))?;
     if let Some(known) = participants.iter().find(|known| known.sid == sid && known.client == id.as_str()) {

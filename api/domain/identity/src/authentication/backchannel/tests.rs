@@ -9,7 +9,7 @@ use super::*;
 use crate::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY, decode_claims};
 use crate::client::ClientPatch;
 use crate::opaque::TokenHash;
-use crate::outbox::{self, MessageContent, MessageKind, LogoutContent, MessageState};
+use crate::outbox::{self, LogoutContent, MessageContent, MessageKind, MessageState};
 use crate::session::{self, Amr, SessionParams};
 use crate::signin::testing::correct_password_hash;
 use crate::testing::{root, vo};
@@ -30,9 +30,13 @@ fn setup() -> FlowFixture {
 fn sign_in_for_sid(flow: &FlowFixture) -> String {
     let (permit, realm) = (flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap().permit, flow.fixture.realm());
     let client = flow.authenticate_client("web");
-    let signer = flow.fixture.store.with_view(|view| flow.fixture.keys.id_token_signer(view, &realm.row, client.stored()));
+    let signer =
+        flow.fixture.store.with_view(|view| flow.fixture.keys.id_token_signer(view, &realm.row, client.stored()));
     let request = IdTokenRequest { nonce: None, auth_time: false, access_token: "a" };
-    decode_claims(&issue_id_token(&permit, &request, &signer.unwrap().unwrap(), [0; 16]).unwrap())["sid"].as_str().unwrap().to_owned()
+    decode_claims(&issue_id_token(&permit, &request, &signer.unwrap().unwrap(), [0; 16]).unwrap())["sid"]
+        .as_str()
+        .unwrap()
+        .to_owned()
 }
 
 /// Runs the notification job and returns all messages, sorted by client and `sign_in_for_sid`.
@@ -47,7 +51,8 @@ fn enqueue_and_list_messages(flow: &FlowFixture) -> Vec<LogoutContent> {
         waiting.iter().map(|message| Ok(outbox::load_entry(view, &message.key, &root())?.unwrap().content)).collect()
     });
     let all: Vec<Option<MessageContent>> = all.unwrap();
-    let logout = |content| if let Some(MessageContent::Logout(logout)) = content { logout } else { panic!("no logout") };
+    let logout =
+        |content| if let Some(MessageContent::Logout(logout)) = content { logout } else { panic!("no logout") };
     let mut all: Vec<LogoutContent> = all.into_iter().map(logout).collect();
     all.sort_by(|message, other| (&message.client, &message.sid).cmp(&(&other.client, &other.sid)));
     all
@@ -136,7 +141,9 @@ fn ir11_jw09_each_attempt_gets_a_fresh_short_lived_token_valid_only_for_logout()
     let sid = sign_in_for_sid(&flow);
     sign_out(&flow);
     let (message, fixture) = (enqueue_and_list_messages(&flow).remove(0), &flow.fixture);
-    let attempt = |random| fixture.store.with_view(|view| sign_logout_token(view, "vo", &fixture.keys, &message, [random; 16])).unwrap();
+    let attempt = |random| {
+        fixture.store.with_view(|view| sign_logout_token(view, "vo", &fixture.keys, &message, [random; 16])).unwrap()
+    };
     let (one, other) = (attempt(1).unwrap(), attempt(2).unwrap());
     let header = BASE64_URL_SAFE_NO_PAD.decode(one.split('.').next().unwrap()).unwrap();
     assert_eq!(serde_json::from_slice::<Value>(&header).unwrap()["typ"], "logout+jwt");

@@ -4,12 +4,12 @@ use raft_store_core::{AbortError, Read as _, SealedValue, StoredRecord, Table, T
 use serde_json::json;
 
 use super::challenge;
-use super::verify::normalise_code;
 use super::credential_index::is_registered;
 use super::pending_app::{PendingAuthenticatorApps, load_pending_secret};
-use super::record::{AuthenticatorApp, UserFactors, Passkey, SecondFactors, get, put};
+use super::record::{AuthenticatorApp, Passkey, SecondFactors, UserFactors, get, put};
 use super::recovery::RecoveryCodes;
 use super::relying_party::RelyingParty;
+use super::verify::normalise_code;
 use super::webauthn::{Attestation, PasskeyError};
 use crate::access::WriteAccess;
 use crate::ids::{RealmId, UserId};
@@ -80,7 +80,8 @@ pub(crate) fn add_app(
     tx.delete::<PendingAuthenticatorApps>(key)?;
     let SealedValue(seed) = tx.seal::<SecondFactors>(&(realm.clone(), user), &seed.0)?;
     let app = AuthenticatorApp { seed, created_ms: now.0, used_ms: now.0, last_step, failures: 0 };
-    store_factor(tx, (realm, user), ("app", |factors: &mut UserFactors| factors.app = Some(app)), options, allowed).map(Ok)
+    store_factor(tx, (realm, user), ("app", |factors: &mut UserFactors| factors.app = Some(app)), options, allowed)
+        .map(Ok)
 }
 
 /// Adds a passkey that was created for a challenge of the browser with this token. Returns whether this is the user's
@@ -113,7 +114,14 @@ pub(crate) fn add_passkey(
     }
     let (label, passwordless) = (new.label.clone(), new.passwordless);
     let passkey = Passkey { label, signs_in_alone: passwordless, created_ms: tx.now().0, ..passkey };
-    store_factor(tx, (&realm.key, user), ("passkey", |factors: &mut UserFactors| factors.passkeys.push(passkey)), options, allowed).map(Ok)
+    store_factor(
+        tx,
+        (&realm.key, user),
+        ("passkey", |factors: &mut UserFactors| factors.passkeys.push(passkey)),
+        options,
+        allowed,
+    )
+    .map(Ok)
 }
 
 fn store_factor(

@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Tx, TxDecision};
 
-use super::testing::{test_recovery_codes, enrol_app, current_code};
+use super::testing::{current_code, enrol_app, test_recovery_codes};
 use super::*;
 use crate::TxResult;
 use crate::access::WriteAccess;
@@ -27,9 +27,15 @@ fn lg11_time_step_is_accepted_once_and_earlier_steps_are_then_rejected() {
     let earlier = current_code(&fixture, &app);
     fixture.advance_seconds(30);
     let code = current_code(&fixture, &app);
-    assert!(fixture.has_conflict(|tx| check_in_tx(tx, &code), |tx| check_in_tx(tx, &code)), "two nodes can't both accept it");
+    assert!(
+        fixture.has_conflict(|tx| check_in_tx(tx, &code), |tx| check_in_tx(tx, &code)),
+        "two nodes can't both accept it"
+    );
     assert_eq!(enter_code(&fixture, &code), Ok(()));
-    assert_eq!([enter_code(&fixture, &code), enter_code(&fixture, &earlier)], [Err(VerifyFactorError::CodeAlreadyUsed); 2]);
+    assert_eq!(
+        [enter_code(&fixture, &code), enter_code(&fixture, &earlier)],
+        [Err(VerifyFactorError::CodeAlreadyUsed); 2]
+    );
 }
 
 #[test]
@@ -38,7 +44,10 @@ fn lg12_a_recovery_code_is_accepted_once_and_is_not_stored() {
     enrol_app(&fixture, ANNA, None);
     let code = test_recovery_codes().reveal().swap_remove(3);
     assert!(!fixture.state_contains(code.replace('-', "").as_bytes()));
-    assert!(fixture.has_conflict(|tx| check_in_tx(tx, &code), |tx| check_in_tx(tx, &code)), "two nodes can't both accept it");
+    assert!(
+        fixture.has_conflict(|tx| check_in_tx(tx, &code), |tx| check_in_tx(tx, &code)),
+        "two nodes can't both accept it"
+    );
     assert_eq!([enter_code(&fixture, &code), enter_code(&fixture, &code)], [Ok(()), Err(VerifyFactorError::WrongCode)]);
 }
 
@@ -54,7 +63,10 @@ fn codes_are_normalised_before_verification() {
         fixture.advance_seconds(30);
     }
     for code in test_recovery_codes().reveal() {
-        assert_eq!(enter_code(&fixture, &code.replace('0', "o").replace('1', "l").replace('-', " ").to_uppercase()), Ok(()));
+        assert_eq!(
+            enter_code(&fixture, &code.replace('0', "o").replace('1', "l").replace('-', " ").to_uppercase()),
+            Ok(())
+        );
     }
     for none in ["", "12345", "1234567", "abcdef", &"9".repeat(10_000)] {
         assert_eq!(enter_code(&fixture, none), Err(VerifyFactorError::MalformedCode), "{none:.20}");

@@ -49,15 +49,27 @@ fn browser_id(browser: &TokenHash) -> TokenHash {
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn issue_challenge(read: &impl Read, realm: &RealmId, browser: &TokenHash, random: &[u8; 16]) -> Result<String, AbortError> {
-    continuation::sign(read, realm, ContinuationKind::PasskeyChallenge, &[browser_id(browser).as_bytes().as_slice(), random].concat())
+pub fn issue_challenge(
+    read: &impl Read,
+    realm: &RealmId,
+    browser: &TokenHash,
+    random: &[u8; 16],
+) -> Result<String, AbortError> {
+    continuation::sign(
+        read,
+        realm,
+        ContinuationKind::PasskeyChallenge,
+        &[browser_id(browser).as_bytes().as_slice(), random].concat(),
+    )
 }
 
 /// Consumes a challenge. Returns `false`, and writes nothing, if it was not issued to this browser, has expired or was
 /// already used.
 pub(super) fn consume(tx: &mut Tx<'_>, realm: &RealmId, browser: &TokenHash, text: &str) -> Result<bool, AbortError> {
-    let verified = continuation::verify(tx, realm, ContinuationKind::PasskeyChallenge, text, Duration::from_millis(LIFETIME_MS))?;
-    let Some(verified) = verified.filter(|verified| verified.payload.starts_with(browser_id(browser).as_bytes())) else {
+    let verified =
+        continuation::verify(tx, realm, ContinuationKind::PasskeyChallenge, text, Duration::from_millis(LIFETIME_MS))?;
+    let Some(verified) = verified.filter(|verified| verified.payload.starts_with(browser_id(browser).as_bytes()))
+    else {
         return Ok(false);
     };
     let key = (realm.clone(), TokenHash::digest(&verified.payload));

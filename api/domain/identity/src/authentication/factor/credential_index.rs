@@ -1,9 +1,9 @@
 //! Finds the user of a passkey's credential id, which must not be registered twice (Web Authentication Level 3, §7.1).
 
 use aws_lc_rs::digest::{SHA256, digest};
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read};
+use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read};
 
-use super::record::{UserFactors, SecondFactors};
+use super::record::{SecondFactors, UserFactors};
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 

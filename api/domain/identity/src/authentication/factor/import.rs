@@ -5,7 +5,7 @@ use zeroize::Zeroizing;
 
 use super::add::{MAX_LABEL, MAX_PASSKEYS};
 use super::cose::PublicKey;
-use super::record::{AuthenticatorApp, UserFactors, Passkey, SecondFactors, put};
+use super::record::{AuthenticatorApp, Passkey, SecondFactors, UserFactors, put};
 use super::relying_party::RelyingParty;
 use super::totp::{TotpSecret, step_at};
 use crate::ids::UserId;
@@ -52,8 +52,18 @@ impl ImportedFactors {
         let sealed = self.app.map(|seed| tx.seal::<SecondFactors>(&(realm.key.clone(), user), &seed.0)).transpose()?;
         // Codes of earlier steps may have been used at the other server.
         let last_step = step_at(now).saturating_sub(1);
-        let app = sealed.map(|SealedValue(seed)| AuthenticatorApp { seed, created_ms: now.0, used_ms: 0, last_step, failures: 0 });
-        let passkey = |imported: Passkey| Passkey { label: text::to_single_line(&imported.label, MAX_LABEL), created_ms: now.0, ..imported };
+        let app = sealed.map(|SealedValue(seed)| AuthenticatorApp {
+            seed,
+            created_ms: now.0,
+            used_ms: 0,
+            last_step,
+            failures: 0,
+        });
+        let passkey = |imported: Passkey| Passkey {
+            label: text::to_single_line(&imported.label, MAX_LABEL),
+            created_ms: now.0,
+            ..imported
+        };
         let passkeys = self.passkeys.into_iter().map(passkey).collect();
         put(tx, &realm.key, user, UserFactors { app, passkeys, recovery_codes: Vec::new() })
     }

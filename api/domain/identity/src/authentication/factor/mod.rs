@@ -7,18 +7,18 @@
 
 mod add;
 mod challenge;
-mod verify;
 mod cose;
 mod credential_index;
 mod import;
 mod pending_app;
-mod self_service;
 mod record;
 mod recovery;
 mod relying_party;
-mod reset;
 mod requirement;
+mod reset;
+mod self_service;
 mod totp;
+mod verify;
 mod webauthn;
 
 #[cfg(test)]
@@ -30,25 +30,27 @@ mod requirement_test;
 #[cfg(test)]
 pub(crate) mod testing;
 
-pub use add::{MAX_LABEL, MAX_PASSKEYS, NewPasskey, AddFactorError};
+pub use add::{AddFactorError, MAX_LABEL, MAX_PASSKEYS, NewPasskey};
 pub use challenge::{UsedChallenge, UsedChallenges, issue_challenge};
-pub(crate) use verify::find_signer;
-pub use verify::{MAX_FAILURES, VerifyFactorError};
 pub use cose::ALGORITHMS;
 pub(crate) use credential_index::FactorsByCredential;
 pub use import::ImportedFactors;
 pub use pending_app::{PendingAuthenticatorApp, PendingAuthenticatorApps};
-pub use self_service::{ChangeFactorError, FactorSelector, disable_app, enable_app, begin_app_setup, remove, renew_recovery_codes};
-pub use record::{AuthenticatorApp, UserFactors, Passkey, SecondFactors, is_available};
+pub use record::{AuthenticatorApp, Passkey, SecondFactors, UserFactors, is_available};
 pub use recovery::RecoveryCodes;
 pub use relying_party::RelyingParty;
-pub use reset::{NoFactorError, reset};
 pub use requirement::{first_factor_needs_email, is_required};
+pub use reset::{NoFactorError, reset};
+pub use self_service::{
+    ChangeFactorError, FactorSelector, begin_app_setup, disable_app, enable_app, remove, renew_recovery_codes,
+};
 pub use totp::TotpSecret;
+pub(crate) use verify::find_signer;
+pub use verify::{MAX_FAILURES, VerifyFactorError};
 pub use webauthn::{Assertion, Attestation, PasskeyError};
 
 pub(crate) use add::{FirstFactorOptions, add_app, add_passkey};
-pub(crate) use verify::{verify_code, verify_passkey};
-pub(crate) use pending_app::{store_pending_secret, load_pending_secret};
+pub(crate) use pending_app::{load_pending_secret, store_pending_secret};
 pub(crate) use record::{get, purge};
 pub(crate) use requirement::locks_out_administrators;
+pub(crate) use verify::{verify_code, verify_passkey};

@@ -1,9 +1,11 @@
 //! Tests which passkey responses are accepted.
 
 use proptest::prelude::*;
-use woad_test_authenticator::{PasskeyAlgorithm, Passkey as Device};
+use woad_test_authenticator::{Passkey as Device, PasskeyAlgorithm};
 
-use super::testing::{sign_challenge, browser, new_authenticator, fresh_challenge, enrol_passkey, new_session, sign_in, try_add_passkey};
+use super::testing::{
+    browser, enrol_passkey, fresh_challenge, new_authenticator, new_session, sign_challenge, sign_in, try_add_passkey,
+};
 use super::*;
 use crate::ids::UserId;
 use crate::opaque::TokenHash;
@@ -48,7 +50,10 @@ fn lg19_c5_assertions_for_other_sites_or_users_or_without_user_presence_are_reje
         assert_eq!(sign_in(&fixture, &sign_challenge(&fixture, &mut passkey)), Err(error.into()));
         if matches!(error, PasskeyError::WrongOrigin | PasskeyError::UserNotPresent) {
             passkey.id.push(1);
-            assert_eq!(try_add_passkey(&fixture, ANNA, passkey.create(&fresh_challenge(&fixture)), None), Err(error.into()));
+            assert_eq!(
+                try_add_passkey(&fixture, ANNA, passkey.create(&fresh_challenge(&fixture)), None),
+                Err(error.into())
+            );
         }
     }
 }
@@ -63,7 +68,10 @@ fn lg19_challenge_is_valid_once_for_ten_minutes_in_one_browser() {
     };
     let gone = Err(PasskeyError::InvalidChallenge.into());
     assert_eq!(fixture.transact(|tx| at(tx, TokenHash::digest(b"another"), b"1")), gone);
-    assert!(fixture.has_conflict(|tx| at(tx, browser(), b"1"), |tx| at(tx, browser(), b"2")), "two nodes can't both accept it");
+    assert!(
+        fixture.has_conflict(|tx| at(tx, browser(), b"1"), |tx| at(tx, browser(), b"2")),
+        "two nodes can't both accept it"
+    );
     assert!(sign_in(&fixture, &response).is_ok());
     assert_eq!(sign_in(&fixture, &response), gone);
     let late = sign_challenge(&fixture, &mut passkey);
@@ -83,7 +91,10 @@ fn c13_counter_regression_and_backup_flag_change_are_audited_but_accepted() {
         events.map(|event| event["changes"]["kind"].as_str().unwrap().to_owned()).collect::<Vec<_>>()
     };
     assert!(changes(|device| device.counter = 7).is_empty());
-    assert_eq!(changes(|device| (device.counter, device.flags) = (2, device.flags | Device::BACKUP_ELIGIBLE)), ["counter", "backup"]);
+    assert_eq!(
+        changes(|device| (device.counter, device.flags) = (2, device.flags | Device::BACKUP_ELIGIBLE)),
+        ["counter", "backup"]
+    );
     assert!(changes(|_| {}).is_empty());
 }
 

@@ -50,13 +50,22 @@ impl Table for PendingAuthenticatorApps {
 }
 
 /// Returns the secret that awaits its first code.
-pub(crate) fn load_pending_secret(read: &impl Read, key: &<PendingAuthenticatorApps as Table>::Key) -> Result<Option<TotpSecret>, AbortError> {
+pub(crate) fn load_pending_secret(
+    read: &impl Read,
+    key: &<PendingAuthenticatorApps as Table>::Key,
+) -> Result<Option<TotpSecret>, AbortError> {
     let Some(stored) = read.get::<PendingAuthenticatorApps>(key)? else { return Ok(None) };
-    Ok(Some(TotpSecret(Zeroizing::new(read.open::<PendingAuthenticatorApps>(key, &SealedValue(stored.row.seed))?.to_vec()))))
+    Ok(Some(TotpSecret(Zeroizing::new(
+        read.open::<PendingAuthenticatorApps>(key, &SealedValue(stored.row.seed))?.to_vec(),
+    ))))
 }
 
 /// Stores a secret until its first code arrives, replacing any earlier secret.
-pub(crate) fn store_pending_secret(tx: &mut Tx<'_>, key: <PendingAuthenticatorApps as Table>::Key, seed: &TotpSecret) -> Result<(), AbortError> {
+pub(crate) fn store_pending_secret(
+    tx: &mut Tx<'_>,
+    key: <PendingAuthenticatorApps as Table>::Key,
+    seed: &TotpSecret,
+) -> Result<(), AbortError> {
     let SealedValue(seed) = tx.seal::<PendingAuthenticatorApps>(&key, &seed.0)?;
     let row = PendingAuthenticatorApp { seed, expires_ms: tx.now().plus_ms(LIFETIME_MS).0 };
     // Cannot fail with `Taken`: the table has no unique index.

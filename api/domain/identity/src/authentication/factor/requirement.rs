@@ -7,7 +7,7 @@ use super::record::get;
 use crate::access;
 use crate::group::Memberships;
 use crate::ids::RealmId;
-use crate::realm::{Realm, MfaRequirement};
+use crate::realm::{MfaRequirement, Realm};
 use crate::role::Role;
 use crate::user::{self, Users};
 

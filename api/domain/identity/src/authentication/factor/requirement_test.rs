@@ -2,17 +2,17 @@
 
 use woad_test_authenticator::PasskeyAlgorithm;
 
-use super::testing::{sign_challenge, enrol_app, enrol_passkey, require_mfa, sign_in};
+use super::testing::{enrol_app, enrol_passkey, require_mfa, sign_challenge, sign_in};
 use super::*;
 use crate::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY};
-use crate::authorize::{AuthorizeError, AuthorizeDecision};
+use crate::authorize::{AuthorizeDecision, AuthorizeError};
 use crate::client::ClientPatch;
 use crate::device::UserCodeError;
 use crate::device::testing::DeviceFixture;
 use crate::group::{self, GroupPatch, NewGroup};
 use crate::ids::{GroupId, UserId};
 use crate::realm::UpdateRealmError;
-use crate::role::{self, RoleHolder, Role};
+use crate::role::{self, Role, RoleHolder};
 use crate::signin::testing::expect_signed_in;
 use crate::testing::{TestRealm, root, vo};
 use crate::user::{self, Provenance, UserPatch};
@@ -42,7 +42,9 @@ fn require_factor_for_client(flow: &FlowFixture) {
 /// Signs Anna in again, with a passkey.
 fn sign_in_with_passkey(flow: &FlowFixture) {
     let mut passkey = enrol_passkey(&flow.fixture, ANNA, PasskeyAlgorithm::Es256);
-    flow.session.set(*expect_signed_in(sign_in(&flow.fixture, &sign_challenge(&flow.fixture, &mut passkey)).unwrap()).session.hash());
+    flow.session.set(
+        *expect_signed_in(sign_in(&flow.fixture, &sign_challenge(&flow.fixture, &mut passkey)).unwrap()).session.hash(),
+    );
 }
 
 #[test]
@@ -66,7 +68,9 @@ fn each_requirement_applies_to_the_right_users() {
         });
         assert_eq!(found, expected, "{role:?}");
         let (realm, patch) = (fixture.realm(), UserPatch { service_account: Some(true), ..UserPatch::default() });
-        fixture.transact(|tx| user::update(tx, &realm, ANNA, &patch, None, Provenance::Administrator, &root())).unwrap();
+        fixture
+            .transact(|tx| user::update(tx, &realm, ANNA, &patch, None, Provenance::Administrator, &root()))
+            .unwrap();
         assert_eq!(needs_factor(&fixture, ANNA), role.is_some(), "the account of a program, {role:?}");
     }
 }
@@ -108,7 +112,8 @@ fn new_requirement_applies_at_the_next_authorization_and_keeps_refresh_tokens() 
 #[test]
 fn c4_client_sets_the_minimum_level_and_a_request_can_only_raise_it() {
     let flow = FlowFixture::new();
-    let steps_up = |more: &str| matches!(flow.evaluate(&format!("{WEB_QUERY}&{more}")), AuthorizeDecision::SecondFactor);
+    let steps_up =
+        |more: &str| matches!(flow.evaluate(&format!("{WEB_QUERY}&{more}")), AuthorizeDecision::SecondFactor);
     let essential = |acr: &str| format!(r#"claims={{"id_token":{{"acr":{{"essential":true,"values":["{acr}"]}}}}}}"#);
     for more in [format!("acr_values={MFA}"), format!("acr_values=gold+{MFA}+{PASSWORD}"), essential(MFA)] {
         assert!(steps_up(&more), "{more}");

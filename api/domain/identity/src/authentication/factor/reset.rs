@@ -5,9 +5,9 @@ use serde_json::json;
 
 use super::record::{UserFactors, get, put};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::signin::{AttemptTarget, ThrottleCounter, CounterKind};
+use crate::signin::{AttemptTarget, CounterKind, ThrottleCounter};
 use crate::{TxResult, reject, session};
 
 /// The user has no second factor to reset.

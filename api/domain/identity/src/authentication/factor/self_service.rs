@@ -5,13 +5,13 @@ use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx, TxDe
 use serde_json::json;
 
 use super::add::{AddFactorError, FirstFactorOptions, add_app};
-use super::verify::{VerifyFactorError, verify_code};
 use super::pending_app::store_pending_secret;
-use super::record::{UserFactors, is_available, get, put};
+use super::record::{UserFactors, get, is_available, put};
 use super::recovery::RecoveryCodes;
 use super::requirement::{first_factor_needs_email, is_required};
 use super::totp::TotpSecret;
-use crate::access::{self, WriteAccess, Caller, Permission};
+use super::verify::{VerifyFactorError, verify_code};
+use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::session::{self, LiveSession};
@@ -69,9 +69,12 @@ struct FactorOwner<'a> {
 
 impl<'a> FactorOwner<'a> {
     fn load(read: &impl Read, realm: &'a StoredRecord<Realms>, caller: &'a Caller) -> Result<Self, AbortError> {
-        let id = caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a person's session or token")))?;
+        let id = caller
+            .user_id()
+            .ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a person's session or token")))?;
         let allowed = access::authorize(read, &realm.key, caller, Permission::ManageSessions(id))?;
-        let user = user::get(read, &realm.key, id)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
+        let user =
+            user::get(read, &realm.key, id)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
         let session = caller.session_hash().map(|hash| session::validate(read, &realm.key, hash)).transpose()?;
         Ok(Self {
             allowed,
@@ -89,8 +92,13 @@ impl<'a> FactorOwner<'a> {
 
     /// Returns the reason why the user may not add an app through the API, if any. The API adds only a first factor,
     /// because nothing shows that the caller holds an existing one.
-    fn check_can_add_app(&self, read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Option<ChangeFactorError>, AbortError> {
-        let needs_email = first_factor_needs_email(&realm.row, &self.user) && is_required(read, &realm.row, &self.user)?;
+    fn check_can_add_app(
+        &self,
+        read: &impl Read,
+        realm: &StoredRecord<Realms>,
+    ) -> Result<Option<ChangeFactorError>, AbortError> {
+        let needs_email =
+            first_factor_needs_email(&realm.row, &self.user) && is_required(read, &realm.row, &self.user)?;
         let reasons = [
             (!is_available(read), ChangeFactorError::UpgradeNotFinalised),
             (self.factors.app.is_some(), ChangeFactorError::AppAlreadyExists),
@@ -133,7 +141,11 @@ impl<'a> FactorOwner<'a> {
         })
     }
 
-    fn save_remaining(&self, tx: &mut Tx<'_>, (remaining, kind): (UserFactors, &str)) -> TxResult<(), ChangeFactorError> {
+    fn save_remaining(
+        &self,
+        tx: &mut Tx<'_>,
+        (remaining, kind): (UserFactors, &str),
+    ) -> TxResult<(), ChangeFactorError> {
         let (realm, id) = &self.user.key;
         put(tx, realm, *id, remaining)?;
         self.allowed.record_event(tx, "user.remove_factor", &id.to_string(), json!({ "kind": kind }))?;
@@ -145,7 +157,12 @@ impl<'a> FactorOwner<'a> {
 ///
 /// # Errors
 /// Inner error: see [`ChangeFactorError`].
-pub fn remove(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, selector: &FactorSelector, caller: &Caller) -> TxResult<(), ChangeFactorError> {
+pub fn remove(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    selector: &FactorSelector,
+    caller: &Caller,
+) -> TxResult<(), ChangeFactorError> {
     let owner = FactorOwner::load(tx, realm, caller)?;
     match owner.without(tx, realm, selector)? {
         Ok(_) if !owner.has_recent_mfa() => reject(ChangeFactorError::ReauthenticationRequired),
@@ -183,7 +200,12 @@ pub fn renew_recovery_codes(
 ///
 /// # Errors
 /// Inner error: see [`ChangeFactorError`].
-pub fn begin_app_setup(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, seed: &TotpSecret, caller: &Caller) -> TxResult<String, ChangeFactorError> {
+pub fn begin_app_setup(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    seed: &TotpSecret,
+    caller: &Caller,
+) -> TxResult<String, ChangeFactorError> {
     let owner = FactorOwner::load(tx, realm, caller)?;
     if let Some(reason) = owner.check_can_add_app(tx, realm)? {
         return reject(reason);
@@ -197,13 +219,24 @@ pub fn begin_app_setup(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, seed: &Tot
 ///
 /// # Errors
 /// Inner error: see [`ChangeFactorError`].
-pub fn enable_app(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, code: &str, caller: &Caller) -> TxResult<(), ChangeFactorError> {
+pub fn enable_app(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    code: &str,
+    caller: &Caller,
+) -> TxResult<(), ChangeFactorError> {
     let owner = FactorOwner::load(tx, realm, caller)?;
     if let Some(reason) = owner.check_can_add_app(tx, realm)? {
         return reject(reason);
     }
     let key = (realm.key.clone(), owner.user.key.1, owner.pending_secret_key());
-    match add_app(tx, &key, code, FirstFactorOptions { recovery_codes: None, keep_session: caller.session_hash() }, &owner.allowed)? {
+    match add_app(
+        tx,
+        &key,
+        code,
+        FirstFactorOptions { recovery_codes: None, keep_session: caller.session_hash() },
+        &owner.allowed,
+    )? {
         Ok(_) => Ok(TxDecision::Commit(Ok(()))),
         Err(reason) => reject(reason.into()),
     }
@@ -213,7 +246,12 @@ pub fn enable_app(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, code: &str, cal
 ///
 /// # Errors
 /// Inner error: see [`ChangeFactorError`]. A wrong code is counted.
-pub fn disable_app(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, code: &str, caller: &Caller) -> TxResult<(), ChangeFactorError> {
+pub fn disable_app(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    code: &str,
+    caller: &Caller,
+) -> TxResult<(), ChangeFactorError> {
     let owner = FactorOwner::load(tx, realm, caller)?;
     let (remaining, kind) = match owner.without(tx, realm, &FactorSelector::App)? {
         Ok(remaining) => remaining,

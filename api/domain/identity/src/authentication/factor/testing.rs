@@ -4,7 +4,7 @@ use raft_store_core::{Read as _, TxDecision};
 use woad_test_authenticator::{self as device, PasskeyAlgorithm};
 
 use super::*;
-use crate::access::{WriteAccess, Caller};
+use crate::access::{Caller, WriteAccess};
 use crate::ids::UserId;
 use crate::opaque::TokenHash;
 use crate::realm::{self, RealmPatch, SettingsPatch, UpdateRealmError};
@@ -66,7 +66,14 @@ pub(crate) fn try_add_passkey(
     let realm = fixture.realm();
     fixture.transact(|tx| {
         let options = FirstFactorOptions { recovery_codes: None, keep_session: session };
-        let added = add_passkey(tx, &realm, (user, &browser()), &new, options, &WriteAccess::from_verified_secret(&vo(), &root()))?;
+        let added = add_passkey(
+            tx,
+            &realm,
+            (user, &browser()),
+            &new,
+            options,
+            &WriteAccess::from_verified_secret(&vo(), &root()),
+        )?;
         assert_eq!(tx.has_written(), added.is_ok());
         Ok(if added.is_ok() { TxDecision::Commit(added) } else { TxDecision::NoWrite(added) })
     })
@@ -82,7 +89,13 @@ pub(crate) fn enrol_passkey(fixture: &TestRealm, user: UserId, algorithm: Passke
 /// Returns a passkey's response to a fresh challenge.
 pub(crate) fn sign_challenge(fixture: &TestRealm, passkey: &mut device::Passkey) -> Assertion {
     let [client_data, authenticator_data, signature] = passkey.get(&fresh_challenge(fixture));
-    Assertion { id: passkey.id.clone(), client_data, authenticator_data, signature, user_handle: passkey.user_handle.clone() }
+    Assertion {
+        id: passkey.id.clone(),
+        client_data,
+        authenticator_data,
+        signature,
+        user_handle: passkey.user_handle.clone(),
+    }
 }
 
 /// Returns the parameters for a new session.

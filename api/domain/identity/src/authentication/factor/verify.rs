@@ -8,7 +8,7 @@ use subtle::ConstantTimeEq as _;
 use unicode_normalization::UnicodeNormalization as _;
 use zeroize::Zeroizing;
 
-use super::record::{UserFactors, SecondFactors, get, put};
+use super::record::{SecondFactors, UserFactors, get, put};
 use super::relying_party::RelyingParty;
 use super::totp::{DIGITS, TotpSecret};
 use super::webauthn::{Assertion, PasskeyError};
@@ -18,7 +18,7 @@ use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::session::Amr;
-use crate::signin::{AttemptTarget, ThrottleCounter, CounterKind, ThrottledError};
+use crate::signin::{AttemptTarget, CounterKind, ThrottleCounter, ThrottledError};
 
 /// The number of consecutive wrong codes after which an app's codes are rejected until a passkey or a recovery code is
 /// used (NIST SP 800-63B-4 §3.2.2). With delays alone, a year of guessing would succeed with a probability of one in
@@ -71,9 +71,12 @@ pub(crate) fn verify_code(
         return Ok(Err(VerifyFactorError::MalformedCode));
     }
     // Codes are counted separately from passwords: a correct password must not allow more guesses.
-    let mut counter = ThrottleCounter::load(tx, realm, CounterKind::FactorCodes, Some(&AttemptTarget::User(user)), &[])?;
+    let mut counter =
+        ThrottleCounter::load(tx, realm, CounterKind::FactorCodes, Some(&AttemptTarget::User(user)), &[])?;
     if counter.row.blocked_until_ms > now {
-        return Ok(Err(ThrottledError { retry_after: Duration::from_millis(counter.row.blocked_until_ms - now) }.into()));
+        return Ok(Err(
+            ThrottledError { retry_after: Duration::from_millis(counter.row.blocked_until_ms - now) }.into()
+        ));
     }
     let mut factors = get(tx, realm, user)?;
     let verdict = if is_totp {
@@ -88,7 +91,12 @@ pub(crate) fn verify_code(
         }
         Err(VerifyFactorError::WrongCode) => {
             if counter.kind.count_attempt(&mut counter.row, now) {
-                allowed.record_event(tx, "sign_in.delayed", &user.to_string(), json!({ "counts": counter.kind.name() }))?;
+                allowed.record_event(
+                    tx,
+                    "sign_in.delayed",
+                    &user.to_string(),
+                    json!({ "counts": counter.kind.name() }),
+                )?;
             }
             counter.save(tx)?;
             put(tx, realm, user, factors)?;
@@ -174,10 +182,15 @@ pub(crate) fn verify_passkey(
     for (kind, _) in changes.into_iter().filter(|(_, changed)| *changed) {
         allowed.record_event(tx, "user.passkey_changed", &user.to_string(), json!({ "kind": kind }))?;
     }
-    (passkey.counter, passkey.backup_eligible) = (authenticator_response.counter, authenticator_response.backup_eligible);
+    (passkey.counter, passkey.backup_eligible) =
+        (authenticator_response.counter, authenticator_response.backup_eligible);
     passkey.used_ms = tx.now().0;
     save_after_success(tx, &realm.key, user, factors)?;
-    Ok(Ok(if authenticator_response.user_verified { vec![Amr::Passkey, Amr::UserVerified] } else { vec![Amr::Passkey] }))
+    Ok(Ok(if authenticator_response.user_verified {
+        vec![Amr::Passkey, Amr::UserVerified]
+    } else {
+        vec![Amr::Passkey]
+    }))
 }
 
 /// Returns the user whose passkey signed an assertion. The challenge is not checked, so this does not authenticate the
@@ -187,7 +200,9 @@ pub(crate) fn find_signer(
     realm: &StoredRecord<Realms>,
     assertion: &Assertion,
 ) -> Result<Option<UserId>, AbortError> {
-    let (Some(user), Some(party)) = (assertion.user_id(), RelyingParty::from_realm(&realm.row)) else { return Ok(None) };
+    let (Some(user), Some(party)) = (assertion.user_id(), RelyingParty::from_realm(&realm.row)) else {
+        return Ok(None);
+    };
     let passkeys = get(read, &realm.key, user)?.passkeys;
     Ok(passkeys
         .iter()
@@ -196,7 +211,12 @@ pub(crate) fn find_signer(
 }
 
 /// Resets the failure count and writes the factors of a user who has just used one of them successfully.
-fn save_after_success(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, mut factors: UserFactors) -> Result<(), AbortError> {
+fn save_after_success(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    user: UserId,
+    mut factors: UserFactors,
+) -> Result<(), AbortError> {
     if let Some(app) = &mut factors.app {
         app.failures = 0;
     }

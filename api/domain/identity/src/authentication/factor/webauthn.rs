@@ -153,8 +153,10 @@ impl Attestation {
         let (object, _) = read_cbor_value(&self.object).ok_or(PasskeyError::Malformed)?;
         let entry = object.as_map().and_then(|all| all.iter().find(|(name, _)| name.as_text() == Some("authData")));
         let data = entry.and_then(|(_, data)| data.as_bytes()).ok_or(PasskeyError::Malformed)?;
-        let (authenticator_response, flags, rest) = verify_common("webauthn.create", (&party.origin, &party.id), &self.client_data, data)?;
-        let (id, key) = parse_credential(rest).filter(|_| flags & HAS_CREDENTIAL != 0).ok_or(PasskeyError::Malformed)?;
+        let (authenticator_response, flags, rest) =
+            verify_common("webauthn.create", (&party.origin, &party.id), &self.client_data, data)?;
+        let (id, key) =
+            parse_credential(rest).filter(|_| flags & HAS_CREDENTIAL != 0).ok_or(PasskeyError::Malformed)?;
         PublicKey::parse(key).ok_or(PasskeyError::UnsupportedKey)?;
         let passkey = Passkey {
             id: id.to_vec(),
@@ -177,11 +179,20 @@ impl Assertion {
     }
 
     /// Verifies that this passkey signed the assertion, and returns the assertion's content.
-    pub(super) fn verify(&self, party: &RelyingParty, passkey: &Passkey) -> Result<AuthenticatorResponse, PasskeyError> {
+    pub(super) fn verify(
+        &self,
+        party: &RelyingParty,
+        passkey: &Passkey,
+    ) -> Result<AuthenticatorResponse, PasskeyError> {
         let site = (party.origin.as_str(), passkey.rp_id.as_str());
-        let (authenticator_response, ..) = verify_common("webauthn.get", site, &self.client_data, &self.authenticator_data)?;
+        let (authenticator_response, ..) =
+            verify_common("webauthn.get", site, &self.client_data, &self.authenticator_data)?;
         let key = PublicKey::parse(&passkey.key).ok_or(PasskeyError::UnsupportedKey)?;
         let message = [self.authenticator_data.as_slice(), digest(&SHA256, &self.client_data).as_ref()].concat();
-        if key.verify_signature(&message, &self.signature) { Ok(authenticator_response) } else { Err(PasskeyError::InvalidSignature) }
+        if key.verify_signature(&message, &self.signature) {
+            Ok(authenticator_response)
+        } else {
+            Err(PasskeyError::InvalidSignature)
+        }
     }
 }

@@ -6,10 +6,10 @@ use raft_store_core::{AbortError, Read, Timestamp, Tx, TxDecision};
 use serde_json::json;
 
 use super::record::{LinkKind, OneTimeLink, OneTimeLinks};
-use crate::access::{self, WriteAccess, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
-use crate::ids::{RealmId, UserId};
+use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::access_blocker::{self, AccessMethod};
+use crate::domain_error::{ClassifiedError, ErrorClass};
+use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::password::{self, LocalPasswordError};
 use crate::text::mailbox;
@@ -120,5 +120,10 @@ pub fn create_decoy(
     let row = OneTimeLink { user: vec![0; 16], kind: kind.stored(), expires_ms, ..OneTimeLink::default() };
     // If the key is taken, there is nothing to hide.
     let _ = tx.insert::<OneTimeLinks>((realm.clone(), hash), row)?;
-    WriteAccess::from_verified_secret(realm, caller).record_event(tx, "link.create", "unknown", json!({"kind": kind.name()}))
+    WriteAccess::from_verified_secret(realm, caller).record_event(
+        tx,
+        "link.create",
+        "unknown",
+        json!({"kind": kind.name()}),
+    )
 }

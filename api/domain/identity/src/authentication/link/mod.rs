@@ -10,4 +10,4 @@ mod tests;
 
 pub use create::{CreateLinkError, CreatedLink, MAX_LIFETIME, create, create_decoy};
 pub use record::{LinkKind, OneTimeLink, OneTimeLinks};
-pub use redeem::{LiveLink, InvalidLinkError, validate, redeem};
+pub use redeem::{InvalidLinkError, LiveLink, redeem, validate};

@@ -4,9 +4,9 @@ use raft_store_core::{AbortError, Read, Revision, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::record::{LinkKind, OneTimeLinks};
-use crate::access::{WriteAccess, Caller};
-use crate::ids::{RealmId, UserId};
+use crate::access::{Caller, WriteAccess};
 use crate::access_blocker::{self, AccessMethod};
+use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::password::{self, PasswordHash};
 use crate::realm::RealmNotBefore;
@@ -33,7 +33,11 @@ pub struct LiveLink {
 ///
 /// # Errors
 /// Inner error: [`InvalidLinkError`]. Outer error: when storage fails.
-pub fn validate(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Result<LiveLink, InvalidLinkError>, AbortError> {
+pub fn validate(
+    read: &impl Read,
+    realm: &RealmId,
+    hash: &TokenHash,
+) -> Result<Result<LiveLink, InvalidLinkError>, AbortError> {
     let Some(StoredRecord { row, .. }) = read.get::<OneTimeLinks>(&(realm.clone(), *hash))? else {
         return Ok(Err(InvalidLinkError));
     };
@@ -42,14 +46,20 @@ pub fn validate(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<R
         return Ok(Err(InvalidLinkError));
     }
     let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| Revision(row.born_revision) < at);
-    if is_revoked(read.marker::<RealmNotBefore>(realm)?) || is_revoked(read.marker::<UserNotBefore>(&(realm.clone(), id))?) {
+    if is_revoked(read.marker::<RealmNotBefore>(realm)?)
+        || is_revoked(read.marker::<UserNotBefore>(&(realm.clone(), id))?)
+    {
         return Ok(Err(InvalidLinkError));
     }
     let Some(user) = user::get(read, realm, id)? else { return Ok(Err(InvalidLinkError)) };
-    if access_blocker::find(read, &user, AccessMethod::OneTimeLink)?.is_some() || password::find_forbidding_source(read, &user)?.is_some() {
+    if access_blocker::find(read, &user, AccessMethod::OneTimeLink)?.is_some()
+        || password::find_forbidding_source(read, &user)?.is_some()
+    {
         return Ok(Err(InvalidLinkError));
     }
-    if !row.mailbox_digest.is_empty() && !user.row.emails.iter().any(|email| mailbox::digest(&email.value) == row.mailbox_digest) {
+    if !row.mailbox_digest.is_empty()
+        && !user.row.emails.iter().any(|email| mailbox::digest(&email.value) == row.mailbox_digest)
+    {
         return Ok(Err(InvalidLinkError));
     }
     let kind = row.kind()?;

@@ -10,7 +10,9 @@ use crate::ids::UserId;
 use crate::opaque::TokenHash;
 use crate::password;
 use crate::session::testing::{create_user, set_active};
-use crate::signin::testing::{ANNA, HOME_IP, CORRECT_PASSWORD, complete_to_session, correct_password_hash, sign_in, begin_attempt};
+use crate::signin::testing::{
+    ANNA, CORRECT_PASSWORD, HOME_IP, begin_attempt, complete_to_session, correct_password_hash, sign_in,
+};
 use crate::testing::{TestRealm, root, vo};
 use crate::user::{self, Email, Provenance, UserPatch};
 
@@ -35,7 +37,8 @@ fn validate_link(fixture: &TestRealm, name: &str) -> Result<LiveLink, InvalidLin
 }
 
 fn redeem_link(fixture: &TestRealm, name: &str) -> Result<UserId, InvalidLinkError> {
-    fixture.transact(|tx| redeem(tx, &vo(), &token_hash(name), &correct_password_hash(), &Caller::anonymous(None, "r2")))
+    fixture
+        .transact(|tx| redeem(tx, &vo(), &token_hash(name), &correct_password_hash(), &Caller::anonymous(None, "r2")))
 }
 
 /// Validating a link does not consume it, and it can be redeemed once.
@@ -48,7 +51,10 @@ fn a_link_sets_the_password_once() {
         assert_eq!((kind, key.1), (LinkKind::FirstAdministrator, ANNA));
     }
     assert_eq!(redeem_link(&fixture, "one"), Ok(ANNA));
-    assert_eq!((validate_link(&fixture, "one"), redeem_link(&fixture, "one")), (Err(InvalidLinkError), Err(InvalidLinkError)));
+    assert_eq!(
+        (validate_link(&fixture, "one"), redeem_link(&fixture, "one")),
+        (Err(InvalidLinkError), Err(InvalidLinkError))
+    );
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     assert!(password::verify(&attempt.hash(), CORRECT_PASSWORD).ok);
     assert!(complete_to_session(&fixture, &attempt, true, None).is_ok());
@@ -65,7 +71,10 @@ fn link_expires_after_its_lifetime() {
     fixture.advance_seconds(LIFETIME.as_secs() - 1);
     assert!(validate_link(&fixture, "one").is_ok());
     fixture.advance_seconds(1);
-    assert_eq!((validate_link(&fixture, "one"), redeem_link(&fixture, "one")), (Err(InvalidLinkError), Err(InvalidLinkError)));
+    assert_eq!(
+        (validate_link(&fixture, "one"), redeem_link(&fixture, "one")),
+        (Err(InvalidLinkError), Err(InvalidLinkError))
+    );
 }
 
 #[test]
@@ -152,7 +161,9 @@ fn an_emailed_link_is_valid_only_while_the_account_has_its_mailbox() {
 fn verification_does_not_pass_to_a_similar_address() {
     let fixture = setup();
     set_emails(&fixture, &["anna@strasse.example"]);
-    fixture.transact(|tx| create(tx, &vo(), ANNA, LinkKind::NewAccount, (token_hash("one"), LIFETIME), &root())).unwrap();
+    fixture
+        .transact(|tx| create(tx, &vo(), ANNA, LinkKind::NewAccount, (token_hash("one"), LIFETIME), &root()))
+        .unwrap();
     redeem_link(&fixture, "one").unwrap();
     assert!(set_emails(&fixture, &["ANNA@strasse.example"])[0].verified);
     assert!(!set_emails(&fixture, &["anna@straße.example"])[0].verified);

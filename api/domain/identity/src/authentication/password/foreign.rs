@@ -65,11 +65,13 @@ impl<'a> ForeignHash<'a> {
         let (scheme, rest) = split_scheme(text);
         let parts: Vec<&str> = rest.split('$').collect();
         match (scheme.as_str(), parts.as_slice()) {
-            ("" | "CRYPT" | "BCRYPT", ["", "2a" | "2b" | "2y", cost, combined]) if combined.len() == 53 => Some(Self::Bcrypt {
-                cost: cost.parse().ok().filter(|cost| (4..=MAX_BCRYPT_COST).contains(cost))?,
-                salt: BCRYPT_BASE64.decode(combined.get(..22)?).ok()?.try_into().ok()?,
-                hash: BCRYPT_BASE64.decode(combined.get(22..)?).ok().filter(|hash| hash.len() == 23)?,
-            }),
+            ("" | "CRYPT" | "BCRYPT", ["", "2a" | "2b" | "2y", cost, combined]) if combined.len() == 53 => {
+                Some(Self::Bcrypt {
+                    cost: cost.parse().ok().filter(|cost| (4..=MAX_BCRYPT_COST).contains(cost))?,
+                    salt: BCRYPT_BASE64.decode(combined.get(..22)?).ok()?.try_into().ok()?,
+                    hash: BCRYPT_BASE64.decode(combined.get(22..)?).ok().filter(|hash| hash.len() == 23)?,
+                })
+            }
             ("" | "CRYPT", ["", kind @ ("5" | "6"), middle @ .., hash]) => {
                 let rounds = match middle {
                     [_salt] => 0,
@@ -99,7 +101,8 @@ impl<'a> ForeignHash<'a> {
         let bytes = |text: &str| BASE64.decode(text.replace('.', "+")).ok();
         let mut hash = bytes(hash).filter(|hash| hash.len() >= COMPARED_BYTES.0)?;
         hash.truncate(COMPARED_BYTES.1);
-        let iterations = iterations.parse().ok().filter(|iterations: &NonZeroU32| iterations.get() <= max_iterations)?;
+        let iterations =
+            iterations.parse().ok().filter(|iterations: &NonZeroU32| iterations.get() <= max_iterations)?;
         Some(Self::Pbkdf2 { algorithm, iterations, salt: bytes(salt)?, hash })
     }
 
@@ -126,7 +129,8 @@ impl<'a> ForeignHash<'a> {
     pub(super) fn verify(&self, password: &[u8]) -> bool {
         match self {
             Self::Bcrypt { cost, salt, hash } => {
-                let terminated = Zeroizing::new(password.iter().copied().chain([0]).take(BCRYPT_BYTES).collect::<Vec<u8>>());
+                let terminated =
+                    Zeroizing::new(password.iter().copied().chain([0]).take(BCRYPT_BYTES).collect::<Vec<u8>>());
                 let [computed @ .., _] = bcrypt::bcrypt(*cost, *salt, &terminated);
                 computed.ct_eq(hash).into()
             }

@@ -71,7 +71,8 @@ impl PasswordHash {
         let parsed = phc::PasswordHash::new(phc).map_err(|_| InvalidHashError)?;
         Algorithm::try_from(parsed.algorithm.as_str()).map_err(|_| InvalidHashError)?;
         let params = argon2::Params::try_from(&parsed).map_err(|_| InvalidHashError)?;
-        let is_affordable = params.m_cost() <= MAX_MEMORY_KIB && params.t_cost() <= MAX_PASSES && params.p_cost() <= MAX_LANES;
+        let is_affordable =
+            params.m_cost() <= MAX_MEMORY_KIB && params.t_cost() <= MAX_PASSES && params.p_cost() <= MAX_LANES;
         let is_complete = parsed.salt.is_some() && parsed.hash.is_some();
         if is_affordable && is_complete { Ok(Self(Zeroizing::new(phc.to_owned()))) } else { Err(InvalidHashError) }
     }
@@ -279,8 +280,14 @@ mod tests {
 
     #[test]
     fn weaker_hashes_need_a_rehash() {
-        assert_eq!(verify(&cheap_hash("correct horse"), "correct horse"), PasswordVerification { ok: true, needs_rehash: true });
-        assert_eq!(verify(&cheap_hash("correct horse"), "wrong"), PasswordVerification { ok: false, needs_rehash: false });
+        assert_eq!(
+            verify(&cheap_hash("correct horse"), "correct horse"),
+            PasswordVerification { ok: true, needs_rehash: true }
+        );
+        assert_eq!(
+            verify(&cheap_hash("correct horse"), "wrong"),
+            PasswordVerification { ok: false, needs_rehash: false }
+        );
     }
 
     #[test]

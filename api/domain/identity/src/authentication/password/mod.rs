@@ -1,20 +1,20 @@
 //! Passwords: argon2id hashes, and the policy that rejects weak passwords.
 
 mod block_list;
-mod source_restriction;
 mod foreign;
 mod hash;
 mod policy;
 mod record;
 mod set;
+mod source_restriction;
 
-pub use source_restriction::{LocalPasswordError, find_forbidding_source};
 pub use hash::{
-    HashMemory, HashParams, InvalidHashError, MAX_PASSWORD_BYTES, PasswordHash, PasswordVerification, dummy_hash, hash, hash_in, is_same,
-    verify, verify_in,
+    HashMemory, HashParams, InvalidHashError, MAX_PASSWORD_BYTES, PasswordHash, PasswordVerification, dummy_hash, hash,
+    hash_in, is_same, verify, verify_in,
 };
 pub use policy::{PasswordError, check_policy};
 pub use record::{PasswordRecord, Passwords, load_temporary_hash};
-pub(crate) use record::{is_temporary, purge, put, rehash, load_hash, put_with};
+pub(crate) use record::{is_temporary, load_hash, purge, put, put_with, rehash};
 pub(crate) use set::change;
 pub use set::{RemovePasswordError, SetPasswordError, remove, set, set_temporary};
+pub use source_restriction::{LocalPasswordError, find_forbidding_source};

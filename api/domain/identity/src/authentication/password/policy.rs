@@ -2,7 +2,7 @@
 
 use super::block_list;
 use super::hash::prepare;
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::realm::Realm;
 use crate::realm::limits::compile_pattern;
 use crate::text::fold;
@@ -169,6 +169,10 @@ mod tests {
         assert_eq!(check_for_alice(&realm, "tea-pot at five"), Err(PasswordError::PatternMismatch));
         assert_eq!(check_for_alice(&realm, "tea-pot at 5"), Ok(()));
         let anchored = Realm { password_pattern: "a|[a-z -]+".into(), ..realm };
-        assert_eq!(check_for_alice(&anchored, "tea-pot at 5"), Err(PasswordError::PatternMismatch), "the whole must match");
+        assert_eq!(
+            check_for_alice(&anchored, "tea-pot at 5"),
+            Err(PasswordError::PatternMismatch),
+            "the whole must match"
+        );
     }
 }

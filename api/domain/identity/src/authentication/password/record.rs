@@ -69,7 +69,11 @@ pub(crate) fn is_temporary(read: &impl Read, realm: &RealmId, user: UserId) -> R
 ///
 /// # Errors
 /// When storage fails or the node is sealed.
-pub fn load_temporary_hash(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Option<PasswordHash>, AbortError> {
+pub fn load_temporary_hash(
+    read: &impl Read,
+    realm: &RealmId,
+    user: UserId,
+) -> Result<Option<PasswordHash>, AbortError> {
     let hash = if is_temporary(read, realm, user)? { load_hash(read, realm, user)? } else { None };
     Ok(hash.map(|(hash, _)| hash))
 }

@@ -3,11 +3,11 @@
 use raft_store_core::{AbortError, ClusterLevel, Read, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::source_restriction::{LocalPasswordError, find_forbidding_source};
 use super::hash::PasswordHash;
 use super::record::{Passwords, put, put_with};
-use crate::access::{self, WriteAccess, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use super::source_restriction::{LocalPasswordError, find_forbidding_source};
+use crate::access::{self, Caller, Permission, WriteAccess};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::user;
 use crate::{TxResult, reject};

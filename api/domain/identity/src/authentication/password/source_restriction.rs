@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::identity_source::{self, IdentitySources};
 use crate::user::Users;
 
@@ -24,7 +24,10 @@ impl ClassifiedError for LocalPasswordError {
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_forbidding_source(read: &impl Read, user: &StoredRecord<Users>) -> Result<Option<StoredRecord<IdentitySources>>, AbortError> {
+pub fn find_forbidding_source(
+    read: &impl Read,
+    user: &StoredRecord<Users>,
+) -> Result<Option<StoredRecord<IdentitySources>>, AbortError> {
     let (realm, id) = &user.key;
     let Some(source) = user.row.source_id()? else { return Ok(None) };
     if super::load_hash(read, realm, *id)?.is_some() {

@@ -8,12 +8,12 @@ use std::time::Duration;
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
 use super::STEP_TIMEOUT_MS;
-use super::validation::{LivePendingSignIn, InvalidPendingSignInError, validate};
 use super::record::{PendingSignIn, SignInPurpose, advance};
-use crate::access::{WriteAccess, Caller};
-use crate::continuation::{self, ContinuationKind};
-use crate::factor::{self, NewPasskey, AddFactorError, RecoveryCodes, TotpSecret, FirstFactorOptions};
+use super::validation::{InvalidPendingSignInError, LivePendingSignIn, validate};
+use crate::access::{Caller, WriteAccess};
 use crate::access_blocker::AccessBlocker;
+use crate::continuation::{self, ContinuationKind};
+use crate::factor::{self, AddFactorError, FirstFactorOptions, NewPasskey, RecoveryCodes, TotpSecret};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::session::Amr;
@@ -51,7 +51,11 @@ pub enum AddFactorStepError {
 ///
 /// # Errors
 /// When storage fails.
-pub fn needs_email_confirmation(read: &impl Read, realm: &StoredRecord<Realms>, pending: &LivePendingSignIn) -> Result<bool, AbortError> {
+pub fn needs_email_confirmation(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    pending: &LivePendingSignIn,
+) -> Result<bool, AbortError> {
     let (user, record) = (&pending.user, &pending.record);
     Ok(pending.required_action == Some(AccessBlocker::FactorMissing)
         && !record.email_confirmed
@@ -61,9 +65,16 @@ pub fn needs_email_confirmation(read: &impl Read, realm: &StoredRecord<Realms>, 
 }
 
 /// Returns the sign-in with this token, if it may add a factor now.
-fn find_ready_to_add(read: &impl Read, realm: &StoredRecord<Realms>, token: &TokenHash) -> Result<Option<LivePendingSignIn>, AbortError> {
+fn find_ready_to_add(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    token: &TokenHash,
+) -> Result<Option<LivePendingSignIn>, AbortError> {
     Ok(match validate(read, &realm.key, token)? {
-        Ok(pending) if pending.required_action == Some(AccessBlocker::FactorMissing) && !needs_email_confirmation(read, realm, &pending)? => {
+        Ok(pending)
+            if pending.required_action == Some(AccessBlocker::FactorMissing)
+                && !needs_email_confirmation(read, realm, &pending)? =>
+        {
             Some(pending)
         }
         _ => None,
@@ -101,7 +112,13 @@ pub fn confirm_email(
     secret: &str,
     next: TokenHash,
 ) -> TxResult<(), InvalidPendingSignInError> {
-    let verified = continuation::verify(tx, &realm.key, ContinuationKind::FirstFactor, secret, Duration::from_millis(STEP_TIMEOUT_MS))?;
+    let verified = continuation::verify(
+        tx,
+        &realm.key,
+        ContinuationKind::FirstFactor,
+        secret,
+        Duration::from_millis(STEP_TIMEOUT_MS),
+    )?;
     let browser = TokenHash::digest(token.as_bytes());
     let Some(sent_to) = verified.as_ref().and_then(|verified| verified.payload.strip_prefix(browser.as_bytes())) else {
         return reject(InvalidPendingSignInError);
@@ -123,7 +140,12 @@ pub fn confirm_email(
 ///
 /// # Errors
 /// Inner error: [`InvalidSignIn`].
-pub fn get_or_store_app_secret(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, token: &TokenHash, fresh: &TotpSecret) -> TxResult<TotpSecret, InvalidPendingSignInError> {
+pub fn get_or_store_app_secret(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    token: &TokenHash,
+    fresh: &TotpSecret,
+) -> TxResult<TotpSecret, InvalidPendingSignInError> {
     let Some(pending) = find_ready_to_add(tx, realm, token)? else { return reject(InvalidPendingSignInError) };
     let key = (realm.key.clone(), pending.user.key.1, *token);
     if let Some(secret) = factor::load_pending_secret(tx, &key)? {
@@ -156,7 +178,9 @@ pub fn add_factor(
         NewFactor::App(code) => {
             (factor::add_app(tx, &(realm.key.clone(), user, *token), code, options, &allowed)?, Amr::OneTimePassword)
         }
-        NewFactor::Passkey(new) => (factor::add_passkey(tx, realm, (user, token), new, options, &allowed)?, Amr::Passkey),
+        NewFactor::Passkey(new) => {
+            (factor::add_passkey(tx, realm, (user, token), new, options, &allowed)?, Amr::Passkey)
+        }
     };
     let is_first = match added {
         Ok(is_first) => is_first,

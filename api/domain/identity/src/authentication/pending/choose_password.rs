@@ -2,11 +2,11 @@
 
 use raft_store_core::{AbortError, Read, Revision, Tx, TxDecision};
 
-use super::validation::{LivePendingSignIn, InvalidPendingSignInError, validate};
 use super::record::advance;
-use crate::access::{WriteAccess, Caller};
-use crate::ids::RealmId;
+use super::validation::{InvalidPendingSignInError, LivePendingSignIn, validate};
+use crate::access::{Caller, WriteAccess};
 use crate::access_blocker::AccessBlocker;
+use crate::ids::RealmId;
 use crate::opaque::TokenHash;
 use crate::password::{self, PasswordHash};
 use crate::{TxResult, reject};
@@ -26,7 +26,10 @@ pub struct ChosenPassword {
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn load_temporary_password(read: &impl Read, pending: &LivePendingSignIn) -> Result<Option<(PasswordHash, Revision)>, AbortError> {
+pub fn load_temporary_password(
+    read: &impl Read,
+    pending: &LivePendingSignIn,
+) -> Result<Option<(PasswordHash, Revision)>, AbortError> {
     match pending.required_action {
         Some(AccessBlocker::TemporaryPassword) => password::load_hash(read, &pending.user.key.0, pending.user.key.1),
         _ => Ok(None),

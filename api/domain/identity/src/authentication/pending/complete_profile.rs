@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
-use super::validation::{LivePendingSignIn, InvalidPendingSignInError, validate};
 use super::record::advance;
+use super::validation::{InvalidPendingSignInError, LivePendingSignIn, validate};
 use crate::access::Caller;
 use crate::access_blocker::AccessBlocker;
 use crate::opaque::TokenHash;

@@ -2,8 +2,8 @@
 
 use raft_store_core::{StoredRecord, Tx, TxDecision};
 
-use super::validation::{InvalidPendingSignInError, validate};
 use super::record::PendingSignIns;
+use super::validation::{InvalidPendingSignInError, validate};
 use crate::access::Caller;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;

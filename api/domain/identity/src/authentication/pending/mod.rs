@@ -11,24 +11,27 @@ mod add_factor;
 mod choose_password;
 mod complete_profile;
 mod finish;
-mod validation;
 mod record;
-mod verify_factor;
 mod sign_aup;
 mod step_up;
+mod validation;
+mod verify_factor;
 
 #[cfg(test)]
 mod tests;
 
-pub use add_factor::{AddFactorStepError, NewFactor, add_factor, get_or_store_app_secret, create_email_secret, confirm_email, needs_email_confirmation};
+pub use add_factor::{
+    AddFactorStepError, NewFactor, add_factor, confirm_email, create_email_secret, get_or_store_app_secret,
+    needs_email_confirmation,
+};
 pub use choose_password::{ChosenPassword, choose_password, load_temporary_password};
 pub use complete_profile::{CompleteProfileError, complete_profile, missing_fields};
 pub use finish::finish;
-pub use validation::{LivePendingSignIn, InvalidPendingSignInError, validate};
 pub use record::{PendingSignIn, PendingSignIns, SignInPurpose};
-pub use verify_factor::{VerifyFactorStepError, PresentedFactor, verify_factor};
 pub use sign_aup::{SignAupStepError, sign_aup};
 pub use step_up::{StepUpError, step_up};
+pub use validation::{InvalidPendingSignInError, LivePendingSignIn, validate};
+pub use verify_factor::{PresentedFactor, VerifyFactorStepError, verify_factor};
 
 pub(crate) use record::create;
 

@@ -67,7 +67,9 @@ impl PendingSignIn {
     /// When the record holds a value this version does not know.
     pub fn purpose(&self) -> Result<SignInPurpose, AbortError> {
         let all = [SignInPurpose::Session, SignInPurpose::SecondFactor, SignInPurpose::NewFactor];
-        all.into_iter().find(|purpose| purpose.stored() == self.purpose).ok_or_else(|| AbortError::corrupt("pending sign-in"))
+        all.into_iter()
+            .find(|purpose| purpose.stored() == self.purpose)
+            .ok_or_else(|| AbortError::corrupt("pending sign-in"))
     }
 
     /// Returns the authentication methods that the user has passed so far.

@@ -2,13 +2,13 @@
 
 use raft_store_core::{Tx, TxDecision};
 
-use super::validation::{InvalidPendingSignInError, validate};
 use super::record::advance;
-use crate::access::{WriteAccess, Caller};
-use crate::ids::RealmId;
+use super::validation::{InvalidPendingSignInError, validate};
+use crate::access::{Caller, WriteAccess};
 use crate::access_blocker::AccessBlocker;
-use crate::opaque::TokenHash;
 use crate::aup::{self, SignAupError};
+use crate::ids::RealmId;
+use crate::opaque::TokenHash;
 use crate::{TxResult, reject};
 
 /// An error from the step that signs the AUP.
@@ -41,7 +41,9 @@ pub fn sign_aup(
         Err(invalid) => return reject(invalid.into()),
     };
     let caller = caller.as_user(pending.user.key.1);
-    if let Err(error) = aup::accept(tx, pending.user, Some(shown_version_ms), &WriteAccess::from_verified_secret(realm, &caller))? {
+    if let Err(error) =
+        aup::accept(tx, pending.user, Some(shown_version_ms), &WriteAccess::from_verified_secret(realm, &caller))?
+    {
         return reject(error.into());
     }
     advance(tx, realm, (token, next), pending.record, &[])?;

@@ -3,10 +3,10 @@
 
 use raft_store_core::{Read as _, Tx, TxDecision};
 
-use super::validation::validate;
 use super::record::{PendingSignIn, SignInPurpose, create};
-use crate::ids::RealmId;
+use super::validation::validate;
 use crate::access_blocker::AccessBlocker;
+use crate::ids::RealmId;
 use crate::opaque::TokenHash;
 use crate::{TxResult, access, factor, reject, session};
 

@@ -1,18 +1,20 @@
 //! Tests the path from a temporary password to a session, and the events that invalidate a pending sign-in.
 
 use raft_store_core::apply::ApplyPosition;
-use raft_store_core::{Batch, Kv as _, ClusterLevel};
+use raft_store_core::{Batch, ClusterLevel, Kv as _};
 use serde_json::json;
 
 use super::*;
-use crate::grant::{InactiveGrantReason, GrantError};
 use crate::access_blocker::{AccessBlocker, UserBlockedError};
+use crate::grant::{GrantError, InactiveGrantReason};
 use crate::opaque::TokenHash;
 use crate::password::{self, HashParams, PasswordHash, SetPasswordError};
 use crate::realm::{self, ProfileField, RealmNotBefore, RealmPatch, SettingsPatch};
 use crate::session::testing::set_active;
 use crate::session::{self, Amr, AuthenticationEvidence, SessionParams};
-use crate::signin::testing::{ANNA, HOME_IP, complete_attempt, complete_to_session, caller_from, correct_password_hash, begin_attempt, setup};
+use crate::signin::testing::{
+    ANNA, HOME_IP, begin_attempt, caller_from, complete_attempt, complete_to_session, correct_password_hash, setup,
+};
 use crate::signin::{NewSession, SignInProgress};
 use crate::testing::{START, TestRealm, root, vo};
 use crate::user;
@@ -38,7 +40,11 @@ fn validate_pending(fixture: &TestRealm, token: &TokenHash) -> Result<LivePendin
     fixture.store.with_view(|view| validate(view, &vo(), token)).unwrap()
 }
 
-fn choose_new_password(fixture: &TestRealm, token: &TokenHash, next: TokenHash) -> Result<(), InvalidPendingSignInError> {
+fn choose_new_password(
+    fixture: &TestRealm,
+    token: &TokenHash,
+    next: TokenHash,
+) -> Result<(), InvalidPendingSignInError> {
     let temporary = validate_pending(fixture, token).map(|pending| {
         fixture.store.with_view(|view| load_temporary_password(view, &pending)).unwrap().expect("a temporary password")
     });
@@ -60,7 +66,10 @@ fn user_replaces_a_temporary_password_and_gets_a_session() {
     let pending = validate_pending(&fixture, &token).unwrap();
     assert_eq!((pending.user.key.1, pending.record.return_to.as_str()), (ANNA, "there"));
     assert_eq!(fixture.events().last().unwrap()["changes"], json!({"missing": "temporary-password", "amr": ["pwd"]}));
-    assert!(fixture.store.with_view(|view| session::validate(view, &vo(), &token)).unwrap().is_err(), "it is no session");
+    assert!(
+        fixture.store.with_view(|view| session::validate(view, &vo(), &token)).unwrap().is_err(),
+        "it is no session"
+    );
     assert_eq!(finish_sign_in(&fixture, &token), Ok(SignInProgress::ActionRequired(AccessBlocker::TemporaryPassword)));
 
     fixture.advance_seconds(60);
@@ -69,7 +78,8 @@ fn user_replaces_a_temporary_password_and_gets_a_session() {
     assert_eq!(validate_pending(&fixture, &token), Err(InvalidPendingSignInError), "each step has a token of its own");
     let Ok(SignInProgress::SignedIn(signed_in)) = finish_sign_in(&fixture, &next) else { panic!("not signed in") };
     assert_eq!(finish_sign_in(&fixture, &next), Err(InvalidPendingSignInError), "used up");
-    let live = fixture.store.with_view(|view| session::validate(view, &vo(), signed_in.session.hash())).unwrap().unwrap();
+    let live =
+        fixture.store.with_view(|view| session::validate(view, &vo(), signed_in.session.hash())).unwrap().unwrap();
     // The password was verified a minute ago.
     assert_eq!((live.auth_time_ms(), live.amr()), (START.0, &[Amr::Password][..]));
     assert_eq!(live.record().evidence(), [AuthenticationEvidence::new(Amr::Password, START)]);
@@ -117,7 +127,8 @@ fn revoking_a_users_access_invalidates_their_pending_sign_in() {
 fn new_password_only_replaces_the_one_it_was_compared_with() {
     let (fixture, token) = start_with_temporary_password();
     let chosen = ChosenPassword { hash: new_password_hash(), replaces_revision: raft_store_core::Revision(1) };
-    let result = fixture.transact(|tx| choose_password(tx, &vo(), &token, &chosen, TokenHash::digest(b"x"), &caller_from(HOME_IP)));
+    let result = fixture
+        .transact(|tx| choose_password(tx, &vo(), &token, &chosen, TokenHash::digest(b"x"), &caller_from(HOME_IP)));
     assert_eq!(result, Err(InvalidPendingSignInError));
     assert!(validate_pending(&fixture, &token).is_ok());
 }
@@ -136,7 +147,8 @@ fn nodes_of_the_previous_release_never_see_a_temporary_password() {
 fn blocked_grant_reports_the_required_action() {
     let (fixture, _) = start_with_temporary_password();
     let anna = fixture.store.with_view(|view| user::get(view, &vo(), ANNA)).unwrap().unwrap();
-    let error = GrantError::from(InactiveGrantReason::from(UserBlockedError::new(&anna, AccessBlocker::TemporaryPassword)));
+    let error =
+        GrantError::from(InactiveGrantReason::from(UserBlockedError::new(&anna, AccessBlocker::TemporaryPassword)));
     let text = "User anna has a temporary password: it has to be replaced at the login page first.";
     assert_eq!(error.to_string(), text);
 }
@@ -156,7 +168,10 @@ fn a_field_that_became_mandatory_is_asked_for_at_the_next_sign_in() {
     require_fields("affiliation=mandatory phone=optional attribute:orcid=mandatory birthdate=mandatory");
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     let token = TokenHash::digest(&fixture.revision().0.to_be_bytes());
-    assert_eq!(complete_attempt(&fixture, &attempt, true, None), Ok(SignInProgress::ActionRequired(AccessBlocker::ProfileIncomplete)));
+    assert_eq!(
+        complete_attempt(&fixture, &attempt, true, None),
+        Ok(SignInProgress::ActionRequired(AccessBlocker::ProfileIncomplete))
+    );
     let pending = validate_pending(&fixture, &token).unwrap();
     let missing = fixture.store.with_view(|view| missing_fields(view, &pending)).unwrap();
     assert_eq!(
@@ -178,7 +193,11 @@ fn a_field_that_became_mandatory_is_asked_for_at_the_next_sign_in() {
     let Err(CompleteProfileError::InvalidFields(errors)) = fill("tomorrow") else { panic!("taken") };
     assert_eq!(errors[0].1.map(|invalid| invalid.field), Some("birthdate"));
     fill("2000-12-31").unwrap();
-    assert_eq!(fill("2000-12-31"), Err(CompleteProfileError::InvalidSignIn(InvalidPendingSignInError)), "each step has a token of its own");
+    assert_eq!(
+        fill("2000-12-31"),
+        Err(CompleteProfileError::InvalidSignIn(InvalidPendingSignInError)),
+        "each step has a token of its own"
+    );
     assert!(matches!(finish_sign_in(&fixture, &next), Ok(SignInProgress::SignedIn(_))));
     let anna = fixture.store.with_view(|view| user::get(view, &vo(), ANNA)).unwrap().unwrap().row;
     assert_eq!((anna.affiliation.as_str(), anna.attributes[0].value.as_str()), ("0000-0002", "0000-0002"));

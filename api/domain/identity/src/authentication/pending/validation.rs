@@ -3,9 +3,9 @@
 use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 
 use super::record::{PendingSignIn, PendingSignIns, SignInPurpose};
+use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::factor::{self, UserFactors};
 use crate::ids::RealmId;
-use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::opaque::TokenHash;
 use crate::realm::RealmNotBefore;
 use crate::restore;
@@ -43,7 +43,11 @@ impl LivePendingSignIn {
 ///
 /// # Errors
 /// Inner error: [`InvalidPendingSignInError`]. Outer error: when storage fails.
-pub fn validate(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Result<LivePendingSignIn, InvalidPendingSignInError>, AbortError> {
+pub fn validate(
+    read: &impl Read,
+    realm: &RealmId,
+    token: &TokenHash,
+) -> Result<Result<LivePendingSignIn, InvalidPendingSignInError>, AbortError> {
     let Some(StoredRecord { row: record, revision, .. }) = read.get::<PendingSignIns>(&(realm.clone(), *token))? else {
         return Ok(Err(InvalidPendingSignInError));
     };
@@ -54,7 +58,9 @@ pub fn validate(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<
     // A step that sets a password revokes all of the user's existing access, but not the sign-in that the step belongs
     // to.
     let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| revision < at);
-    if is_revoked(read.marker::<RealmNotBefore>(realm)?) || is_revoked(read.marker::<UserNotBefore>(&(realm.clone(), id))?) {
+    if is_revoked(read.marker::<RealmNotBefore>(realm)?)
+        || is_revoked(read.marker::<UserNotBefore>(&(realm.clone(), id))?)
+    {
         return Ok(Err(InvalidPendingSignInError));
     }
     let Some(user) = user::get(read, realm, id)? else { return Ok(Err(InvalidPendingSignInError)) };
@@ -74,6 +80,7 @@ pub fn validate(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<
     };
     // An existing factor that has not been verified is an access blocker, so it is requested before another one can be
     // added.
-    let required_action = access_blocker::find_after_proof(read, &user, &methods)?.or(needs_factor.then_some(AccessBlocker::FactorMissing));
+    let required_action = access_blocker::find_after_proof(read, &user, &methods)?
+        .or(needs_factor.then_some(AccessBlocker::FactorMissing));
     Ok(Ok(LivePendingSignIn { user, required_action, record }))
 }

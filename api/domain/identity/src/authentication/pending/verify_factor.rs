@@ -2,11 +2,11 @@
 
 use raft_store_core::{StoredRecord, Tx, TxDecision};
 
-use super::validation::{InvalidPendingSignInError, validate};
 use super::record::advance;
-use crate::access::{WriteAccess, Caller};
-use crate::factor::{self, Assertion, VerifyFactorError};
+use super::validation::{InvalidPendingSignInError, validate};
+use crate::access::{Caller, WriteAccess};
 use crate::access_blocker::AccessBlocker;
+use crate::factor::{self, Assertion, VerifyFactorError};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::session::Amr;
@@ -62,7 +62,8 @@ pub fn verify_factor(
             factor::verify_code(tx, &realm.key, user, input, &allowed)?.map(|()| vec![Amr::OneTimePassword])
         }
         PresentedFactor::Passkey(assertion) => {
-            factor::verify_passkey(tx, realm, (user, token), (assertion, false), &allowed)?.map_err(VerifyFactorError::from)
+            factor::verify_passkey(tx, realm, (user, token), (assertion, false), &allowed)?
+                .map_err(VerifyFactorError::from)
         }
     };
     match result {

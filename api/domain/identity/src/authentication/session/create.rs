@@ -5,8 +5,8 @@ use std::net::IpAddr;
 use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 
 use super::list::list_records;
-use super::validation::{LiveSession, validate_ignoring_blockers};
 use super::record::{Amr, AuthenticationEvidence, Session, Sessions};
+use super::validation::{LiveSession, validate_ignoring_blockers};
 use crate::backchannel;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;

@@ -60,7 +60,11 @@ pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Ve
 }
 
 /// Lists all session records of a user, including those that are no longer valid, most recently used first.
-pub(super) fn list_records(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<StoredRecord<Sessions>>, AbortError> {
+pub(super) fn list_records(
+    read: &impl Read,
+    realm: &RealmId,
+    user: UserId,
+) -> Result<Vec<StoredRecord<Sessions>>, AbortError> {
     let mut sessions = read.all::<SessionsOfUser>(&(realm.clone(), user))?;
     sessions.sort_by(|one, other| other.row.last_seen_ms.cmp(&one.row.last_seen_ms).then(one.key.1.cmp(&other.key.1)));
     Ok(sessions)

@@ -5,12 +5,12 @@
 //! deletion or a new password.
 
 mod acr;
-mod terminate;
-mod saml_idp;
-mod list;
-mod validation;
-mod record;
 mod create;
+mod list;
+mod record;
+mod saml_idp;
+mod terminate;
+mod validation;
 
 #[cfg(test)]
 pub(crate) mod testing;
@@ -18,17 +18,17 @@ pub(crate) mod testing;
 mod tests;
 
 pub use acr::Acr;
-pub use terminate::{SessionNotFoundError, terminate, revoke_all_access, sign_out};
-pub(crate) use saml_idp::SamlNameIds;
-pub use saml_idp::{set_idp_session, terminate_for_idp};
+pub use create::{MAX_SESSIONS, SessionParams};
 pub use list::SessionId;
 pub(crate) use list::list;
-pub use validation::{LiveSession, InvalidSessionError, validate, validate_ignoring_blockers, touch, is_touch_due};
 pub use record::{Amr, AuthenticationEvidence, SamlIdpSession, Session, Sessions, SessionsByUser, SessionsOfUser};
-pub use create::{MAX_SESSIONS, SessionParams};
+pub(crate) use saml_idp::SamlNameIds;
+pub use saml_idp::{set_idp_session, terminate_for_idp};
+pub use terminate::{SessionNotFoundError, revoke_all_access, sign_out, terminate};
+pub use validation::{InvalidSessionError, LiveSession, is_touch_due, touch, validate, validate_ignoring_blockers};
 
-pub(crate) use terminate::{terminate_others, purge};
 pub(crate) use create::create;
+pub(crate) use terminate::{purge, terminate_others};
 #[cfg(test)]
 pub(crate) use testing::start_session;
 

@@ -1,6 +1,6 @@
 //! The stored record of a session.
 
-use raft_store_core::{AbortError, Index, IndexId, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
+use raft_store_core::{AbortError, Index, IndexId, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp};
 
 use super::list::SessionId;
 use crate::ids::{RealmId, UserId};
@@ -213,7 +213,8 @@ impl Session {
                 self.amr.push(item.method);
             }
         }
-        let is_simultaneous = evidence.len() == self.amr.len() && evidence.iter().all(|item| item.at_ms == self.auth_time_ms);
+        let is_simultaneous =
+            evidence.len() == self.amr.len() && evidence.iter().all(|item| item.at_ms == self.auth_time_ms);
         self.separate = if is_simultaneous { Vec::new() } else { evidence };
     }
 

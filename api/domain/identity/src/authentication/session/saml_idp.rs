@@ -1,11 +1,11 @@
 //! Sessions that began at a SAML identity provider, which can terminate them by its own `NameID` and `SessionIndex`.
 
 use aws_lc_rs::digest::{SHA256, digest};
-use raft_store_core::{AbortError, EvaluatedTx, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, ClusterLevel, EvaluatedTx, Read, Table, TableId, Timestamp, Tx};
 
-use super::terminate::sign_out;
 use super::list::list_records;
 use super::record::{SamlIdpSession, Session, Sessions};
+use super::terminate::sign_out;
 use crate::access::Caller;
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
@@ -61,7 +61,12 @@ pub(super) fn index_session(tx: &mut Tx<'_>, realm: &RealmId, session: &Session)
 ///
 /// # Errors
 /// When storage fails.
-pub fn set_idp_session(tx: &mut Tx<'_>, realm: &RealmId, token: &TokenHash, idp_session: &SamlIdpSession) -> Result<(), AbortError> {
+pub fn set_idp_session(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    token: &TokenHash,
+    idp_session: &SamlIdpSession,
+) -> Result<(), AbortError> {
     let (key, idp) = ((realm.clone(), *token), Some(Box::new(idp_session.clone())));
     // Cannot fail with `Taken`: neither table has a unique index.
     if let Some(session) = tx.get::<Sessions>(&key)? {
@@ -88,7 +93,9 @@ pub fn terminate_for_idp(
 ) -> Result<(), AbortError> {
     let prefix = (realm.clone(), hash_name_id(idp, name));
     let is_requested = |idp_session: &SamlIdpSession| {
-        idp_session.institute == idp && idp_session.name == name && (indexes.is_empty() || indexes.contains(&idp_session.session_index))
+        idp_session.institute == idp
+            && idp_session.name == name
+            && (indexes.is_empty() || indexes.contains(&idp_session.session_index))
     };
     for entry in EvaluatedTx::new(tx).before().scan::<SamlNameIds>(&prefix, None, MAX_USERS_PER_NAME_ID)? {
         for session in list_records(tx, realm, entry.key.2)? {

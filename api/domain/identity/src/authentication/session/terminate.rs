@@ -5,8 +5,8 @@ use serde_json::json;
 
 use super::list::{SessionId, list, list_records};
 use super::record::Sessions;
-use crate::access::{self, WriteAccess, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::access::{self, Caller, Permission, WriteAccess};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::user;
@@ -28,7 +28,12 @@ impl ClassifiedError for SessionNotFoundError {
 ///
 /// # Errors
 /// Inner error: the session does not exist.
-pub fn sign_out(tx: &mut Tx<'_>, realm: &RealmId, hash: &TokenHash, caller: &Caller) -> TxResult<(), SessionNotFoundError> {
+pub fn sign_out(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    hash: &TokenHash,
+    caller: &Caller,
+) -> TxResult<(), SessionNotFoundError> {
     let Some(session) = tx.get::<Sessions>(&(realm.clone(), *hash))? else { return reject(SessionNotFoundError) };
     remove(tx, &session, "session.sign_out", &WriteAccess::from_verified_secret(realm, caller))
 }
@@ -76,8 +81,11 @@ pub(crate) fn terminate_for_client(
     sid: &str,
     caller: &Caller,
 ) -> Result<(), AbortError> {
-    match list_records(tx, &user_key.0, user_key.1)?.into_iter().find(|session| session.row.sid(&session.key.1) == sid) {
-        Some(session) => remove(tx, &session, "session.sign_out", &WriteAccess::from_verified_secret(&user_key.0, caller)).map(drop),
+    match list_records(tx, &user_key.0, user_key.1)?.into_iter().find(|session| session.row.sid(&session.key.1) == sid)
+    {
+        Some(session) => {
+            remove(tx, &session, "session.sign_out", &WriteAccess::from_verified_secret(&user_key.0, caller)).map(drop)
+        }
         None => backchannel::mark_ended(tx, user_key, |other| other == sid),
     }
 }
@@ -106,7 +114,12 @@ pub fn revoke_all_access(
 }
 
 /// Terminates all of a user's sessions except `keep`, if given. The tokens that clients hold stay valid.
-pub(crate) fn terminate_others(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, keep: Option<&TokenHash>) -> Result<(), AbortError> {
+pub(crate) fn terminate_others(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    user: UserId,
+    keep: Option<&TokenHash>,
+) -> Result<(), AbortError> {
     let mut kept_sid = None;
     for session in list_records(tx, realm, user)? {
         if Some(&session.key.1) == keep {

@@ -130,7 +130,10 @@ fn session_is_invalidated_when_its_users_access_is_revoked() {
         begin_session(&fixture, user, number, None);
     }
     set_active(&fixture, ANNA, false);
-    assert!(matches!(invalid_reason(&fixture, 1), Some(InvalidSessionError::UserAccessRevoked | InvalidSessionError::UserBlocked(_))));
+    assert!(matches!(
+        invalid_reason(&fixture, 1),
+        Some(InvalidSessionError::UserAccessRevoked | InvalidSessionError::UserBlocked(_))
+    ));
     set_active(&fixture, ANNA, true);
     assert_eq!(invalid_reason(&fixture, 1), Some(InvalidSessionError::UserAccessRevoked), "restoring revives nothing");
 
@@ -158,7 +161,11 @@ fn sessions_are_terminated_by_token_by_id_or_all_at_once() {
     assert_eq!(again, Err(SessionNotFoundError));
 
     let other = SessionId::from_hash(&token_hash(5));
-    assert_eq!(fixture.transact(|tx| terminate(tx, &vo(), ANNA, other, &root())), Err(SessionNotFoundError), "not theirs");
+    assert_eq!(
+        fixture.transact(|tx| terminate(tx, &vo(), ANNA, other, &root())),
+        Err(SessionNotFoundError),
+        "not theirs"
+    );
     fixture.transact(|tx| terminate(tx, &vo(), ANNA, SessionId::from_hash(&token_hash(2)), &root())).unwrap();
     assert_eq!(invalid_reason(&fixture, 2), Some(InvalidSessionError::NotFound));
 
@@ -201,7 +208,10 @@ fn sessions_per_user_are_bounded_and_the_oldest_are_evicted() {
         fixture.advance_seconds(1);
     }
     assert_eq!(list_hashes(&fixture, ANNA).len(), MAX_SESSIONS);
-    assert_eq!((invalid_reason(&fixture, 0), invalid_reason(&fixture, 1)), (Some(InvalidSessionError::NotFound), Some(InvalidSessionError::NotFound)));
+    assert_eq!(
+        (invalid_reason(&fixture, 0), invalid_reason(&fixture, 1)),
+        (Some(InvalidSessionError::NotFound), Some(InvalidSessionError::NotFound))
+    );
     assert_eq!((invalid_reason(&fixture, 2), invalid_reason(&fixture, max + 1)), (None, None));
 }
 

@@ -5,8 +5,8 @@ use raft_store_core::{AbortError, Read, Revision, StoredRecord, Timestamp, Tx, T
 use super::TOUCH_INTERVAL_MS;
 use super::list::SessionId;
 use super::record::{Amr, Session, Sessions};
-use crate::ids::RealmId;
 use crate::access_blocker::{self, AccessBlocker, AccessMethod};
+use crate::ids::RealmId;
 use crate::opaque::TokenHash;
 use crate::realm::{RealmNotBefore, Realms};
 use crate::user::{self, UserNotBefore, Users};
@@ -112,7 +112,11 @@ impl LiveSession {
 ///
 /// # Errors
 /// Inner error: see [`InvalidSessionError`]. Outer error: when storage fails.
-pub fn validate(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Result<LiveSession, InvalidSessionError>, AbortError> {
+pub fn validate(
+    read: &impl Read,
+    realm: &RealmId,
+    hash: &TokenHash,
+) -> Result<Result<LiveSession, InvalidSessionError>, AbortError> {
     let session = validate_ignoring_blockers(read, realm, hash)?;
     if let Ok(session) = &session
         && let Some(blocker) = access_blocker::find(read, &session.user, AccessMethod::Session)?

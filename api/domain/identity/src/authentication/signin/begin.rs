@@ -6,12 +6,12 @@ use raft_store_core::{AbortError, Read, Revision, Tx, TxDecision};
 use serde_json::json;
 
 use super::complete::PasswordSignInError;
-use super::throttle::{EXEMPT_ATTEMPTS_PER_ACCOUNT, CounterKind, FREE_ATTEMPTS_PER_NAME_AND_NETWORK};
 use super::counters::{AttemptTarget, ThrottleCounter, network_prefix};
 use super::device::{DeviceId, DeviceToken};
-use crate::access::{WriteAccess, Caller};
-use crate::ids::{SourceId, RealmId, UserId};
+use super::throttle::{CounterKind, EXEMPT_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_NAME_AND_NETWORK};
+use crate::access::{Caller, WriteAccess};
 use crate::access_blocker::{self, AccessMethod};
+use crate::ids::{RealmId, SourceId, UserId};
 use crate::password::{self, PasswordHash};
 use crate::{TxResult, identity_source, reject, user};
 
@@ -68,7 +68,9 @@ impl SignInAttempt {
     #[must_use]
     pub const fn checker(&self) -> PasswordChecker<'_> {
         match &self.candidate {
-            Ok(SignInCandidate { user, password: PasswordLocation::External(source) }) => PasswordChecker::Source(source, *user),
+            Ok(SignInCandidate { user, password: PasswordLocation::External(source) }) => {
+                PasswordChecker::Source(source, *user)
+            }
             Err(PasswordSignInError::UserNotFound) => PasswordChecker::AnySource,
             _ => PasswordChecker::LocalHash,
         }
@@ -96,8 +98,10 @@ impl SignInAttempt {
     /// must not be reused.
     #[must_use]
     pub fn can_replace_password(&self, current: &str, new: &str) -> bool {
-        let temporary =
-            matches!(self.candidate, Ok(SignInCandidate { password: PasswordLocation::Local { temporary: true, .. }, .. }));
+        let temporary = matches!(
+            self.candidate,
+            Ok(SignInCandidate { password: PasswordLocation::Local { temporary: true, .. }, .. })
+        );
         !temporary || !password::is_same(current, new)
     }
 
@@ -132,20 +136,23 @@ pub fn begin(
         _ => None,
     };
     let network = network_prefix(caller.ip);
-    let load =
-        |tx: &Tx<'_>, kind, account: Option<&AttemptTarget>, rest: &[u8]| ThrottleCounter::load(tx, realm, kind, account, rest);
+    let load = |tx: &Tx<'_>, kind, account: Option<&AttemptTarget>, rest: &[u8]| {
+        ThrottleCounter::load(tx, realm, kind, account, rest)
+    };
     let (mut counters, exempt_from_account_delay) = if let Some(device) = &device {
         (vec![load(tx, CounterKind::Device, Some(&account), device)?], false)
     } else {
         let pair = load(tx, CounterKind::NameAndNetwork, Some(&name), &network)?;
         let mut account_counter = load(tx, CounterKind::Account, Some(&account), &[])?;
-        let exempt_from_account_delay = pair.row.count < FREE_ATTEMPTS_PER_NAME_AND_NETWORK && account_counter.row.exempt_count < EXEMPT_ATTEMPTS_PER_ACCOUNT;
+        let exempt_from_account_delay = pair.row.count < FREE_ATTEMPTS_PER_NAME_AND_NETWORK
+            && account_counter.row.exempt_count < EXEMPT_ATTEMPTS_PER_ACCOUNT;
         account_counter.row.exempt_count += u32::from(exempt_from_account_delay);
         (vec![pair, account_counter, load(tx, CounterKind::Network, None, &network)?], exempt_from_account_delay)
     };
 
     let now = tx.now().0;
-    let delaying = counters.iter().filter(|counter| !(exempt_from_account_delay && counter.kind == CounterKind::Account));
+    let delaying =
+        counters.iter().filter(|counter| !(exempt_from_account_delay && counter.kind == CounterKind::Account));
     let wait = delaying.map(|counter| counter.row.blocked_until_ms.saturating_sub(now)).max().unwrap_or_default();
     if wait > 0 {
         return reject(ThrottledError { retry_after: Duration::from_millis(wait) });
@@ -163,7 +170,15 @@ pub fn begin(
         counter.save(tx)?;
     }
     let candidate = load_candidate(tx, realm, user)?;
-    Ok(TxDecision::Commit(Ok(SignInAttempt { realm: realm.clone(), account, name, network, device, exempt_from_account_delay, candidate })))
+    Ok(TxDecision::Commit(Ok(SignInAttempt {
+        realm: realm.clone(),
+        account,
+        name,
+        network,
+        device,
+        exempt_from_account_delay,
+        candidate,
+    })))
 }
 
 /// Returns the user whom a login identifies. User names are tried before email addresses; an address that several users

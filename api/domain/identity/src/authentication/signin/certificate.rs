@@ -3,11 +3,11 @@
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Tx, TxDecision};
 
 use super::device::DeviceToken;
-use super::outcome::{SignInContext, NewSession, SignInProgress, start_session_or_pending};
 use super::last_login;
+use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
 use crate::access::Caller;
-use crate::ids::RealmId;
 use crate::access_blocker::{self, AccessBlocker, AccessMethod};
+use crate::ids::RealmId;
 use crate::realm::Realms;
 use crate::user::{self, CertificateIdentity, Users};
 use crate::{TxResult, reject};
@@ -105,6 +105,7 @@ pub fn with_certificate(
         last_login::record_login(tx, &realm.key, id)?;
     }
     let device = device.map(|text| DeviceToken::verify(tx, &realm.key, id, text)).transpose()?.flatten();
-    let context = SignInContext { user, previous_login, required_action, device, certificate: Some(certificate), source: None };
+    let context =
+        SignInContext { user, previous_login, required_action, device, certificate: Some(certificate), source: None };
     Ok(TxDecision::Commit(Ok(start_session_or_pending(tx, realm, context, new, caller)?)))
 }

@@ -25,7 +25,9 @@ fn sign_in(fixture: &TestRealm, certificate: &CertificateIdentity) -> Result<Com
     };
     let new = NewSession { params: seed, previous_session: None, device: [1; 16], return_to: String::new() };
     let realm = fixture.realm();
-    fixture.transact(|tx| with_certificate(tx, &realm, certificate, &new, None, &caller_from(HOME_IP))).map(expect_signed_in)
+    fixture
+        .transact(|tx| with_certificate(tx, &realm, certificate, &new, None, &caller_from(HOME_IP)))
+        .map(expect_signed_in)
 }
 
 fn link_certificate(fixture: &TestRealm, identity: CertificateIdentity) {

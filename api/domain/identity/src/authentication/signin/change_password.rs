@@ -3,10 +3,10 @@
 use raft_store_core::{StoredRecord, Tx, TxDecision};
 
 use super::begin::SignInAttempt;
-use super::complete::{PasswordProof, AuthenticatedUser, PasswordSignInError, authenticate};
-use crate::access::{WriteAccess, Caller};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use super::complete::{AuthenticatedUser, PasswordProof, PasswordSignInError, authenticate};
+use crate::access::{Caller, WriteAccess};
 use crate::access_blocker::AccessMethod;
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::password::{self, PasswordHash};
 use crate::realm::Realms;
 use crate::{TxResult, reject};
@@ -55,7 +55,9 @@ pub fn change_password(
     }
     let user = match authenticate(tx, realm, attempt, proof, AccessMethod::PasswordChange)? {
         Ok(AuthenticatedUser { user, required_action: None }) => user.key.1,
-        Ok(AuthenticatedUser { required_action: Some(blocker), .. }) => return reject(PasswordSignInError::UserBlocked(blocker).into()),
+        Ok(AuthenticatedUser { required_action: Some(blocker), .. }) => {
+            return reject(PasswordSignInError::UserBlocked(blocker).into());
+        }
         Err(error) => return reject(error.into()),
     };
     password::change(tx, &realm.key, user, new_hash, &WriteAccess::from_verified_secret(&realm.key, caller))?;

@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 
-use super::begin::{SignInAttempt, SignInCandidate, PasswordLocation};
-use super::outcome::{SignInContext, NewSession, SignInProgress, start_session_or_pending};
+use super::begin::{PasswordLocation, SignInAttempt, SignInCandidate};
+use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
 use super::{counters, last_login};
 use crate::access::Caller;
 use crate::access_blocker::{self, AccessBlocker, AccessMethod};
@@ -114,10 +114,11 @@ pub fn complete(
     caller: &Caller,
 ) -> TxResult<SignInProgress, PasswordSignInError> {
     let previous_login = attempt.user().map(|user| last_login::last_login(tx, &realm.key, user)).transpose()?.flatten();
-    let AuthenticatedUser { user: person, required_action } = match authenticate(tx, realm, attempt, proof, AccessMethod::Password)? {
-        Ok(authenticated) => authenticated,
-        Err(error) => return reject(error),
-    };
+    let AuthenticatedUser { user: person, required_action } =
+        match authenticate(tx, realm, attempt, proof, AccessMethod::Password)? {
+            Ok(authenticated) => authenticated,
+            Err(error) => return reject(error),
+        };
     let (device, source) = (attempt.device, attempt.source());
     let context = SignInContext { user: person, previous_login, required_action, device, certificate: None, source };
     Ok(TxDecision::Commit(Ok(start_session_or_pending(tx, realm, context, new, caller)?)))

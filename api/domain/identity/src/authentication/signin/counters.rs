@@ -171,7 +171,11 @@ pub(super) fn record_success(tx: &mut Tx<'_>, attempt: &SignInAttempt) -> Result
     for mut counter in load_counters(tx, attempt)? {
         match counter.kind {
             CounterKind::Device | CounterKind::NameAndNetwork => counter.clear(tx)?,
-            CounterKind::Account | CounterKind::Network | CounterKind::UserCodes | CounterKind::UserCodesByNetwork | CounterKind::FactorCodes => {
+            CounterKind::Account
+            | CounterKind::Network
+            | CounterKind::UserCodes
+            | CounterKind::UserCodesByNetwork
+            | CounterKind::FactorCodes => {
                 counter.refund_attempt(tx, attempt)?;
             }
         }

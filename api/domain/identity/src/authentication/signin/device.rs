@@ -20,12 +20,22 @@ pub(super) type DeviceId = [u8; 16];
 pub struct DeviceToken(String);
 
 impl DeviceToken {
-    pub(super) fn issue(read: &impl Read, realm: &RealmId, user: UserId, device: &DeviceId) -> Result<Self, AbortError> {
+    pub(super) fn issue(
+        read: &impl Read,
+        realm: &RealmId,
+        user: UserId,
+        device: &DeviceId,
+    ) -> Result<Self, AbortError> {
         continuation::sign(read, realm, ContinuationKind::Device, &[user.0, *device].concat()).map(Self)
     }
 
     /// Returns the device id in a cookie, if that browser has signed in to this account.
-    pub(super) fn verify(read: &impl Read, realm: &RealmId, user: UserId, text: &str) -> Result<Option<DeviceId>, AbortError> {
+    pub(super) fn verify(
+        read: &impl Read,
+        realm: &RealmId,
+        user: UserId,
+        text: &str,
+    ) -> Result<Option<DeviceId>, AbortError> {
         let verified = continuation::verify(read, realm, ContinuationKind::Device, text, DEVICE_COOKIE_LIFETIME)?;
         Ok(verified.and_then(|verified| verified.payload.strip_prefix(&user.0)?.try_into().ok()))
     }

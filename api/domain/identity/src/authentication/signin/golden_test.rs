@@ -2,8 +2,8 @@
 
 use prost::Message;
 
-use super::{LastLogin, AttemptCounter};
-use crate::factor::{AuthenticatorApp, UserFactors, Passkey};
+use super::{AttemptCounter, LastLogin};
+use crate::factor::{AuthenticatorApp, Passkey, UserFactors};
 use crate::golden::{compare, hex};
 use crate::link::OneTimeLink;
 use crate::pending::PendingSignIn;
@@ -26,9 +26,16 @@ fn record_encodings_are_stable() {
         inherited_sid: "before".into(),
         institute: None,
     };
-    let attempt = AttemptCounter { count: 1, exempt_count: 2, blocked_until_ms: 3, counted_ms: 4, expires_ms: 5, reported: true };
-    let link =
-        OneTimeLink { user: vec![1; 16], kind: 2, created_ms: 1, expires_ms: 2, born_revision: 3, mailbox_digest: Vec::new() };
+    let attempt =
+        AttemptCounter { count: 1, exempt_count: 2, blocked_until_ms: 3, counted_ms: 4, expires_ms: 5, reported: true };
+    let link = OneTimeLink {
+        user: vec![1; 16],
+        kind: 2,
+        created_ms: 1,
+        expires_ms: 2,
+        born_revision: 3,
+        mailbox_digest: Vec::new(),
+    };
     let usual = Session { separate: Vec::new(), inherited_sid: String::new(), ..session.clone() };
     let pending = PendingSignIn {
         user: vec![1; 16],

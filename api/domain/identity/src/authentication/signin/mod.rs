@@ -11,13 +11,13 @@ mod begin;
 mod certificate;
 mod change_password;
 mod complete;
-mod throttle;
 mod counters;
 mod device;
-mod outcome;
 pub(crate) mod last_login;
+mod outcome;
 mod passkey;
 mod provider;
+mod throttle;
 
 #[cfg(test)]
 mod certificate_test;
@@ -30,24 +30,25 @@ mod tests;
 #[cfg(test)]
 mod throttle_test;
 
-pub use begin::{SignInAttempt, PasswordChecker, ThrottledError, begin};
-pub use certificate::{CertificateSignInError, certificate_owner_name, accepts_certificates, with_certificate};
+pub use begin::{PasswordChecker, SignInAttempt, ThrottledError, begin};
+pub use certificate::{CertificateSignInError, accepts_certificates, certificate_owner_name, with_certificate};
 pub use change_password::{ChangePasswordError, change_password};
 pub use complete::{PasswordProof, PasswordSignInError, complete};
-pub use throttle::{
-    FREE_ATTEMPTS_PER_ACCOUNT, EXEMPT_ATTEMPTS_PER_ACCOUNT, FREE_FACTOR_CODE_ATTEMPTS, FREE_ATTEMPTS_PER_DEVICE, MAX_DELAY_MS, FREE_ATTEMPTS_PER_NAME_AND_NETWORK, COUNTER_LIFETIME_MS,
-    NETWORK_DECAY_MS, FREE_ATTEMPTS_PER_NETWORK, FREE_USER_CODE_ATTEMPTS,
-};
 pub use counters::{AttemptCounter, AttemptCounters, cancel_attempt};
 pub use device::{DEVICE_COOKIE_LIFETIME, DeviceToken};
-pub use outcome::{NewSession, SignInProgress, CompletedSignIn};
 pub use last_login::{LastLogin, LastLogins};
+pub use outcome::{CompletedSignIn, NewSession, SignInProgress};
 pub use passkey::{PasskeySignInError, with_passkey};
 pub use provider::with_provider;
+pub use throttle::{
+    COUNTER_LIFETIME_MS, EXEMPT_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE,
+    FREE_ATTEMPTS_PER_NAME_AND_NETWORK, FREE_ATTEMPTS_PER_NETWORK, FREE_FACTOR_CODE_ATTEMPTS, FREE_USER_CODE_ATTEMPTS,
+    MAX_DELAY_MS, NETWORK_DECAY_MS,
+};
 
 pub(crate) use certificate::find_certificate_owner;
 pub(crate) use complete::{AuthenticatedUser, authenticate};
-pub(crate) use throttle::CounterKind;
-pub(crate) use counters::{AttemptTarget, ThrottleCounter, reset_account_counter, network_prefix};
+pub(crate) use counters::{AttemptTarget, ThrottleCounter, network_prefix, reset_account_counter};
+pub(crate) use last_login::{last_login, purge};
 pub(crate) use outcome::complete_pending;
-pub(crate) use last_login::{purge, last_login};
+pub(crate) use throttle::CounterKind;

@@ -5,9 +5,9 @@ use serde_json::{Map, Value, json};
 
 use super::device::{DeviceId, DeviceToken};
 use super::last_login;
-use crate::access::{WriteAccess, Caller};
-use crate::ids::SourceId;
+use crate::access::{Caller, WriteAccess};
 use crate::access_blocker::AccessBlocker;
+use crate::ids::SourceId;
 use crate::opaque::TokenHash;
 use crate::pending::{self, PendingSignIn};
 use crate::realm::Realms;
@@ -91,7 +91,12 @@ pub(super) fn start_session_or_pending(
     changes.insert("amr".into(), amr_names(&new.params.amr));
     changes.extend(context.source.map(|id| ("identity_manager".into(), id.as_str().into())));
     let changes = Value::Object(changes);
-    WriteAccess::from_verified_secret(&realm.key, &caller.as_user(user)).record_event(tx, "sign_in.incomplete", &user.to_string(), changes)?;
+    WriteAccess::from_verified_secret(&realm.key, &caller.as_user(user)).record_event(
+        tx,
+        "sign_in.incomplete",
+        &user.to_string(),
+        changes,
+    )?;
     Ok(SignInProgress::ActionRequired(required_action))
 }
 
@@ -109,7 +114,8 @@ pub(crate) fn complete_pending(
     let previous_login = last_login::last_login(tx, &realm.key, id)?;
     last_login::record_login(tx, &realm.key, id)?;
     let device = device.map(|text| DeviceToken::verify(tx, &realm.key, id, text)).transpose()?.flatten();
-    let context = SignInContext { user, previous_login, required_action: None, device, certificate: None, source: None };
+    let context =
+        SignInContext { user, previous_login, required_action: None, device, certificate: None, source: None };
     begin_session(tx, realm, context, (new, evidence), caller)
 }
 
@@ -135,6 +141,11 @@ fn begin_session(
         let names = json!({ "subject": certificate.subject.as_str(), "issuer": certificate.issuer.as_str() });
         changes.insert("certificate".into(), names);
     }
-    WriteAccess::from_verified_secret(&realm.key, &caller.as_user(id)).record_event(tx, "session.start", &id.to_string(), changes.into())?;
+    WriteAccess::from_verified_secret(&realm.key, &caller.as_user(id)).record_event(
+        tx,
+        "session.start",
+        &id.to_string(),
+        changes.into(),
+    )?;
     Ok(CompletedSignIn { session, device, previous_login })
 }

@@ -3,11 +3,11 @@
 use raft_store_core::{StoredRecord, Tx, TxDecision};
 
 use super::device::DeviceToken;
-use super::outcome::{SignInContext, NewSession, SignInProgress, start_session_or_pending};
 use super::last_login;
-use crate::access::{WriteAccess, Caller};
-use crate::factor::{self, Assertion, PasskeyError};
+use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
+use crate::access::{Caller, WriteAccess};
 use crate::access_blocker::{self, AccessBlocker, AccessMethod};
+use crate::factor::{self, Assertion, PasskeyError};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::session::SessionParams;

@@ -3,11 +3,11 @@
 use raft_store_core::{StoredRecord, Tx, TxDecision};
 
 use super::device::DeviceToken;
-use super::outcome::{SignInContext, NewSession, SignInProgress, start_session_or_pending};
 use super::last_login;
+use super::outcome::{NewSession, SignInContext, SignInProgress, start_session_or_pending};
 use crate::access::Caller;
-use crate::ids::SourceId;
 use crate::access_blocker::{self, AccessBlocker, AccessMethod};
+use crate::ids::SourceId;
 use crate::realm::Realms;
 use crate::user::Users;
 use crate::{TxResult, reject};
@@ -36,6 +36,7 @@ pub fn with_provider(
         last_login::record_login(tx, &realm.key, id)?;
     }
     let device = device.map(|text| DeviceToken::verify(tx, &realm.key, id, text)).transpose()?.flatten();
-    let context = SignInContext { user, previous_login, required_action, device, certificate: None, source: Some(source) };
+    let context =
+        SignInContext { user, previous_login, required_action, device, certificate: None, source: Some(source) };
     Ok(TxDecision::Commit(Ok(start_session_or_pending(tx, realm, context, new, caller)?)))
 }

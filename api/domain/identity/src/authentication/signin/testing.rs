@@ -4,7 +4,10 @@ use std::sync::OnceLock;
 
 use raft_store_core::Read;
 
-use super::{SignInAttempt, NewSession, SignInProgress, PasswordProof, PasswordSignInError, CompletedSignIn, ThrottledError, begin, complete};
+use super::{
+    CompletedSignIn, NewSession, PasswordProof, PasswordSignInError, SignInAttempt, SignInProgress, ThrottledError,
+    begin, complete,
+};
 use crate::access::Caller;
 use crate::ids::UserId;
 use crate::opaque::TokenHash;
@@ -37,7 +40,12 @@ pub(crate) fn caller_from(address: &str) -> Caller {
     Caller::anonymous(address.parse().ok(), "r2")
 }
 
-pub(crate) fn begin_attempt(fixture: &TestRealm, login: &str, address: &str, device: Option<&str>) -> Result<SignInAttempt, ThrottledError> {
+pub(crate) fn begin_attempt(
+    fixture: &TestRealm,
+    login: &str,
+    address: &str,
+    device: Option<&str>,
+) -> Result<SignInAttempt, ThrottledError> {
     fixture.transact(|tx| begin(tx, &vo(), login, device, &caller_from(address)))
 }
 

@@ -2,7 +2,10 @@
 
 use raft_store_core::Timestamp;
 
-use super::testing::{ANNA, HOME_IP, CORRECT_PASSWORD, complete_to_session, caller_from, correct_password_hash, sign_in, begin_attempt, setup};
+use super::testing::{
+    ANNA, CORRECT_PASSWORD, HOME_IP, begin_attempt, caller_from, complete_to_session, correct_password_hash, setup,
+    sign_in,
+};
 use super::*;
 use crate::access_blocker::AccessBlocker;
 use crate::opaque::TokenHash;
@@ -59,7 +62,10 @@ fn invalid_logins_are_rejected_at_the_same_hashing_cost() {
     set_active(&fixture, ANNA, false);
     let suspended = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     assert_eq!(suspended.hash(), dummy);
-    assert_eq!(complete_to_session(&fixture, &suspended, true, None), Err(PasswordSignInError::UserBlocked(AccessBlocker::Suspended)));
+    assert_eq!(
+        complete_to_session(&fixture, &suspended, true, None),
+        Err(PasswordSignInError::UserBlocked(AccessBlocker::Suspended))
+    );
 }
 
 #[test]
@@ -67,7 +73,10 @@ fn changes_during_password_verification_take_effect() {
     let fixture = setup();
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     set_active(&fixture, ANNA, false);
-    assert_eq!(complete_to_session(&fixture, &attempt, true, None), Err(PasswordSignInError::UserBlocked(AccessBlocker::Suspended)));
+    assert_eq!(
+        complete_to_session(&fixture, &attempt, true, None),
+        Err(PasswordSignInError::UserBlocked(AccessBlocker::Suspended))
+    );
     set_active(&fixture, ANNA, true);
     fixture.transact(|tx| password::set(tx, &vo(), ANNA, &correct_password_hash(), &root())).unwrap();
     assert_eq!(complete_to_session(&fixture, &attempt, true, None), Err(PasswordSignInError::PasswordChanged));
@@ -116,7 +125,8 @@ fn attempt_can_be_completed_only_in_its_own_realm() {
 fn device_cookie_is_valid_only_for_its_user_and_until_it_expires() {
     let fixture = setup();
     let device = sign_in(&fixture, HOME_IP, None).unwrap();
-    let known = |text: &str| fixture.store.with_view(|view| device::DeviceToken::verify(view, &vo(), ANNA, text)).unwrap();
+    let known =
+        |text: &str| fixture.store.with_view(|view| device::DeviceToken::verify(view, &vo(), ANNA, text)).unwrap();
     let other = crate::ids::UserId([2; 16]);
     assert!(known(&device).is_some());
     assert_eq!(fixture.store.with_view(|view| DeviceToken::verify(view, &vo(), other, &device)).unwrap(), None);

@@ -135,7 +135,14 @@ mod tests {
     fn delays_double_from_a_second_to_a_quarter_of_an_hour() {
         let delays: Vec<u64> = (0..18).map(|count| CounterKind::NameAndNetwork.delay_ms(count) / 1000).collect();
         assert_eq!(delays, [0, 0, 0, 0, 0, 0, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 900, 900]);
-        for kind in [CounterKind::NameAndNetwork, CounterKind::Device, CounterKind::Account, CounterKind::Network, CounterKind::UserCodes, CounterKind::UserCodesByNetwork] {
+        for kind in [
+            CounterKind::NameAndNetwork,
+            CounterKind::Device,
+            CounterKind::Account,
+            CounterKind::Network,
+            CounterKind::UserCodes,
+            CounterKind::UserCodesByNetwork,
+        ] {
             assert_eq!(kind.delay_ms(kind.free_attempts()), 0);
             assert_eq!(kind.delay_ms(kind.free_attempts() + 1), FIRST_DELAY_MS);
             assert_eq!(kind.delay_ms(u32::MAX), MAX_DELAY_MS);

@@ -4,8 +4,8 @@ use std::net::Ipv4Addr;
 
 use proptest::prelude::*;
 
+use super::testing::{ANNA, ATTACKER_IP, HOME_IP, begin_attempt, complete_to_session, setup, sign_in};
 use super::throttle::FIRST_DELAY_MS;
-use super::testing::{ANNA, ATTACKER_IP, HOME_IP, complete_to_session, sign_in, begin_attempt, setup};
 use super::*;
 use crate::signin;
 use crate::testing::{TestRealm, vo};
@@ -208,7 +208,10 @@ fn a_success_clears_the_owners_counters() {
             fixture.advance_seconds(NETWORK_DECAY_MS / 1000);
         }
         assert!(sign_in(&fixture, HOME_IP, None).is_ok());
-        fixture.store.run(|tx| signin::reset_account_counter(tx, &vo(), ANNA).map(raft_store_core::TxDecision::Commit)).unwrap();
+        fixture
+            .store
+            .run(|tx| signin::reset_account_counter(tx, &vo(), ANNA).map(raft_store_core::TxDecision::Commit))
+            .unwrap();
     }
 }
 
@@ -270,7 +273,8 @@ fn delay_is_audited_once() {
     let fixture = setup();
     attack(&fixture, 1, 2 * HOUR, &["anna"]);
     attack(&fixture, 1, HOUR, &["nobody"]);
-    let delay_events: Vec<_> = fixture.events().into_iter().filter(|event| event["what"] == "sign_in.delayed").collect();
+    let delay_events: Vec<_> =
+        fixture.events().into_iter().filter(|event| event["what"] == "sign_in.delayed").collect();
     let about: Vec<_> =
         delay_events.iter().map(|event| (event["object"].clone(), event["changes"]["counts"].clone())).collect();
     let anna = ANNA.to_string();

@@ -135,7 +135,8 @@ impl Assertion {
 
     /// The earliest time at which the assertion could have been used.
     pub(super) fn earliest_use(&self) -> Timestamp {
-        let issued_at = self.claims.iat.map_or_else(|| self.claims.exp.0.saturating_sub(MAX_LIFETIME_SECONDS), |iat| iat.0);
+        let issued_at =
+            self.claims.iat.map_or_else(|| self.claims.exp.0.saturating_sub(MAX_LIFETIME_SECONDS), |iat| iat.0);
         Timestamp(issued_at.saturating_mul(1000))
     }
 

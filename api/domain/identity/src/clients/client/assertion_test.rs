@@ -127,7 +127,8 @@ impl TestRealm {
     /// Authenticates with an assertion and returns the method that was used.
     fn authenticate_with_assertion(&self, text: &str) -> Result<AuthMethod, ClientAuthError> {
         let assertion = Assertion::parse(text)?;
-        let presented = PresentedCredentials { client_id: assertion.client_id(), proof: ClientProof::Assertion(&assertion, None) };
+        let presented =
+            PresentedCredentials { client_id: assertion.client_id(), proof: ClientProof::Assertion(&assertion, None) };
         let realm = self.realm();
         let client = self.transact(|tx| {
             let result = authenticate_once(tx, &realm, &presented)?;
@@ -164,7 +165,11 @@ fn an_assertion_of_each_algorithm_authenticates_only_once() {
         let text = assertion(*alg, &json!({}));
         assert_eq!(fixture.authenticate_with_assertion(&text), Ok(alg.method()), "{alg:?}");
         assert_eq!(fixture.authenticate_with_assertion(&text), Err(AssertionError::Replayed.into()), "{alg:?}");
-        assert_eq!(fixture.authenticate_with_assertion(&assertion(*alg, &json!({"jti": "two"}))), Ok(alg.method()), "{alg:?}");
+        assert_eq!(
+            fixture.authenticate_with_assertion(&assertion(*alg, &json!({"jti": "two"}))),
+            Ok(alg.method()),
+            "{alg:?}"
+        );
         assert!(fixture.login("robot").is_err(), "a secret is no assertion");
         // An algorithm other than the registered one.
         let other = AssertionAlg::ALL.iter().find(|other| *other != alg && other.method() == alg.method()).unwrap();
@@ -176,7 +181,7 @@ fn an_assertion_of_each_algorithm_authenticates_only_once() {
 
 #[test]
 fn an_assertion_needs_this_audience_and_valid_times() {
-    use AssertionError::{WrongAudience, InvalidClaims, NotYetValid, Expired, InvalidSubject, LifetimeTooLong};
+    use AssertionError::{Expired, InvalidClaims, InvalidSubject, LifetimeTooLong, NotYetValid, WrongAudience};
     let fixture = TestRealm::with_keys(&json!({}));
     let now = START.seconds();
     let token = "https://vo.example.org/token";
@@ -235,7 +240,10 @@ fn an_assertion_needs_this_audience_and_valid_times() {
         assert_eq!(fixture.authenticate_with_assertion(&text), Err(InvalidClaims.into()), "{claims}");
     }
     let null = claims(&json!({})).replace(&format!("\"iat\":{now}"), "\"iat\":null");
-    assert_eq!(fixture.authenticate_with_assertion(&jwt(AssertionAlg::Es256, r#"{"alg":"ES256"}"#, &null)), Err(InvalidClaims.into()));
+    assert_eq!(
+        fixture.authenticate_with_assertion(&jwt(AssertionAlg::Es256, r#"{"alg":"ES256"}"#, &null)),
+        Err(InvalidClaims.into())
+    );
 }
 
 #[test]
@@ -354,7 +362,11 @@ fn an_assertion_cannot_be_replayed_after_a_restore() {
     let new = begin_restore(&at_the_point, 1);
     let forgotten = Err(AssertionError::BeforeRestore.into());
     assert_eq!(new.authenticate_with_assertion(&text), forgotten);
-    assert_eq!(new.authenticate_with_assertion(&es256(&json!({"iat": null}))), forgotten, "nobody knows when it was made");
+    assert_eq!(
+        new.authenticate_with_assertion(&es256(&json!({"iat": null}))),
+        forgotten,
+        "nobody knows when it was made"
+    );
     let now = new.store.with_view(|view| Ok(view.now())).unwrap().seconds();
     assert!(new.authenticate_with_assertion(&es256(&json!({"iat": now}))).is_ok());
 }
@@ -382,7 +394,9 @@ fn keys_are_accepted_in_pem_and_jwk_form() {
     ] {
         let fields = json!({"client_name": "robot", "grant_types": ["client_credentials"], "jwk": bad});
         match fixture.create_client("robot", serde_json::from_value(fields).unwrap()) {
-            Err(CreateClientError::Invalid(error)) => assert_eq!((error.field, error.reason), ("jwk", reason), "{bad:.40}"),
+            Err(CreateClientError::Invalid(error)) => {
+                assert_eq!((error.field, error.reason), ("jwk", reason), "{bad:.40}")
+            }
             other => panic!("{bad:.40}: {other:?}"),
         }
     }
@@ -462,7 +476,8 @@ fn fetched_keys_are_valid_only_for_the_uri_they_came_from() {
     let assertion = Assertion::parse(&text).unwrap();
     let takes = |uri: Option<&str>| {
         let fetched = uri.map(|uri| FetchedKeys { uri: uri.into(), keys: Arc::clone(&keys) });
-        let presented = PresentedCredentials { client_id: "robot", proof: ClientProof::Assertion(&assertion, fetched.as_ref()) };
+        let presented =
+            PresentedCredentials { client_id: "robot", proof: ClientProof::Assertion(&assertion, fetched.as_ref()) };
         fixture.transact(|tx| Ok(TxDecision::NoWrite(authenticate_once(tx, &realm, &presented)?))).is_ok()
     };
     assert!(takes(Some("https://a.example/jwks")));

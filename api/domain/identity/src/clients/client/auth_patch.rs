@@ -54,7 +54,12 @@ impl ClientPatch {
             match AssertionAlg::by_name(name) {
                 Some(alg) if alg.method() == method => row.token_endpoint_auth_signing_alg = alg.stored(),
                 Some(_) => return Ok(invalid(ALG_FIELD, "an algorithm of the client's authentication method")),
-                None => return Ok(invalid(ALG_FIELD, "HS256, RS256, PS256 or ES256, their 384 and 512 variants, or EdDSA")),
+                None => {
+                    return Ok(invalid(
+                        ALG_FIELD,
+                        "HS256, RS256, PS256 or ES256, their 384 and 512 variants, or EdDSA",
+                    ));
+                }
             }
         } else if self.token_endpoint_auth_signing_alg.is_some()
             || row.assertion_alg()?.is_some_and(|alg| alg.method() != method)
@@ -73,7 +78,10 @@ impl ClientPatch {
         let mut set = provided.clone().filter(|(_, name)| !name.is_empty());
         match (set.next(), set.next()) {
             (Some(_), Some((second, _))) => {
-                return Ok(invalid(second.name(), "must be omitted: a client is identified by only one name in its certificate"));
+                return Ok(invalid(
+                    second.name(),
+                    "must be omitted: a client is identified by only one name in its certificate",
+                ));
             }
             (Some((kind, name)), None) => match certificate::normalise_name(kind, name) {
                 Ok(name) => {
@@ -99,13 +107,15 @@ const fn invalid<T>(field: &'static str, reason: &'static str) -> Result<T, Inva
 }
 
 /// Checks that the client has the credentials that its method needs.
-fn check_credentials(row: &Client, method: AuthMethod, realm: &Realm, level: ClusterLevel) -> Result<(), InvalidClientError> {
+fn check_credentials(
+    row: &Client,
+    method: AuthMethod,
+    realm: &Realm,
+    level: ClusterLevel,
+) -> Result<(), InvalidClientError> {
     if method.needs_keys() && row.jwks_uri.is_empty() {
         if row.jwk.is_empty() {
-            return invalid(
-                METHOD_FIELD,
-                "this method needs keys in jwk or jwks_uri",
-            );
+            return invalid(METHOD_FIELD, "this method needs keys in jwk or jwks_uri");
         }
         if let Err(error) = KeySet::parse(&row.jwk) {
             return invalid("jwk", error.expected());

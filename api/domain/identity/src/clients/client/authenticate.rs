@@ -106,7 +106,8 @@ impl AuthenticatedClient {
     /// Returns the thumbprint to which a refresh token issued now is bound, or an empty string if it is unbound. Only
     /// public clients' tokens are bound: other clients authenticate at each refresh, and may change their keys.
     pub(crate) fn refresh_binding(&self) -> String {
-        let bound = self.possession.binding_for(self.record()).ok().flatten().filter(|_| self.method == AuthMethod::None);
+        let bound =
+            self.possession.binding_for(self.record()).ok().flatten().filter(|_| self.method == AuthMethod::None);
         bound.map(Confirmation::into_thumbprint).unwrap_or_default()
     }
 
@@ -148,7 +149,8 @@ impl AuthenticatedClient {
     pub fn reload(&self, read: &impl Read) -> Result<Result<Self, ClientAuthError>, AbortError> {
         let found = super::get(read, self.realm(), self.id())?;
         Ok(match found.filter(|found| found.row.created_ms == self.stored.row.created_ms) {
-            Some(stored) => require_active(read, stored, self.method).map(|reloaded| reloaded.with_possession(self.possession.clone())),
+            Some(stored) => require_active(read, stored, self.method)
+                .map(|reloaded| reloaded.with_possession(self.possession.clone())),
             None => Err(ClientAuthError::UnknownClient),
         })
     }
@@ -216,7 +218,9 @@ pub fn authenticate_once(
     realm: &StoredRecord<Realms>,
     presented: &PresentedCredentials<'_>,
 ) -> Result<Result<AuthenticatedClient, ClientAuthError>, AbortError> {
-    let ClientProof::Assertion(assertion, fetched) = presented.proof else { return authenticate(tx, &realm.key, presented) };
+    let ClientProof::Assertion(assertion, fetched) = presented.proof else {
+        return authenticate(tx, &realm.key, presented);
+    };
     if tx.level() < UsedAssertions::SINCE {
         return Ok(Err(ClientAuthError::UpgradeNotFinalised));
     }
@@ -290,7 +294,11 @@ pub struct RegisteredAuthMethod {
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_auth_method(read: &impl Read, realm: &RealmId, id: &str) -> Result<Option<RegisteredAuthMethod>, AbortError> {
+pub fn load_auth_method(
+    read: &impl Read,
+    realm: &RealmId,
+    id: &str,
+) -> Result<Option<RegisteredAuthMethod>, AbortError> {
     let Some(stored) = find(read, realm, id)? else { return Ok(None) };
     let jwks_uri = Some(stored.row.jwks_uri.clone()).filter(|uri| !uri.is_empty());
     Ok(Some(RegisteredAuthMethod { method: stored.row.auth_method()?, jwks_uri }))

@@ -86,7 +86,8 @@ impl VerifiedNames {
     pub(super) fn matches_client(&self, client: &Client) -> Result<bool, AbortError> {
         let Some((kind, registered)) = client.certificate_name()? else { return Ok(false) };
         if kind == CertificateName::Subject {
-            let registered = DistinguishedName::parse(registered).map_err(|_| AbortError::corrupt("subject of a client"))?;
+            let registered =
+                DistinguishedName::parse(registered).map_err(|_| AbortError::corrupt("subject of a client"))?;
             return Ok(self.subject.as_ref().is_some_and(|subject| subject.normalised() == registered.normalised()));
         }
         Ok(self.alt_names.iter().any(|(name_kind, name)| *name_kind == kind && is_same_name(kind, name, registered)))
@@ -97,7 +98,9 @@ fn is_same_name(kind: CertificateName, left: &str, right: &str) -> bool {
     match kind {
         // Only the part before the @ is case-sensitive (RFC 5280 §7.5).
         CertificateName::Email => match (left.rsplit_once('@'), right.rsplit_once('@')) {
-            (Some((left, left_host)), Some((right, right_host))) => left == right && left_host.eq_ignore_ascii_case(right_host),
+            (Some((left, left_host)), Some((right, right_host))) => {
+                left == right && left_host.eq_ignore_ascii_case(right_host)
+            }
             _ => false,
         },
         CertificateName::Dns => left.eq_ignore_ascii_case(right),

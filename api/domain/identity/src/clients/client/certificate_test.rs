@@ -34,7 +34,11 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
     let vouched = ClientCertificate::from_ca_issued(&der).unwrap();
     let fixture = TestRealm::with_keys(&json!({}));
     fixture.enable_certificates();
-    assert_eq!(fixture.authenticate_with_certificate(&vouched), Err(ClientAuthError::WrongCertificate), "no name is registered");
+    assert_eq!(
+        fixture.authenticate_with_certificate(&vouched),
+        Err(ClientAuthError::WrongCertificate),
+        "no name is registered"
+    );
     for (field, correct, wrong) in [
         ("tls_client_auth_subject_dn", "/C=IT/CN=fts.example.org", "/C=IT/CN=fts.example.org/CN=1"),
         ("tls_client_auth_san_dns", "FTS.example.org", "example.org"),
@@ -45,7 +49,11 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
         fixture.update_robot(json!({"token_endpoint_auth_method": "tls_client_auth", field: correct})).unwrap();
         assert_eq!(fixture.authenticate_with_certificate(&vouched), Ok(AuthMethod::TlsClientAuth), "{field}");
         let own = ClientCertificate::from_self_signed(&der).unwrap();
-        assert_eq!(fixture.authenticate_with_certificate(&own), Err(ClientAuthError::WrongKey), "nobody vouches for it");
+        assert_eq!(
+            fixture.authenticate_with_certificate(&own),
+            Err(ClientAuthError::WrongKey),
+            "nobody vouches for it"
+        );
         fixture.update_robot(json!({field: wrong})).unwrap();
         assert_eq!(fixture.authenticate_with_certificate(&vouched), Err(ClientAuthError::WrongCertificate), "{field}");
     }

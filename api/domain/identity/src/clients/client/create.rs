@@ -9,7 +9,7 @@ use super::record::{Client, Clients};
 use super::role_audiences;
 use super::secret::{self, ClientSecret};
 use crate::access::{self, Caller, Permission, PrivilegeHolder};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::realm::Realms;
 use crate::references::ReferenceTarget;

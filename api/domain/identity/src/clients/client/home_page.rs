@@ -1,6 +1,6 @@
 //! The organisation's own clients that users can open from their start page.
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read as _, StoredRecord, View};
+use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read as _, StoredRecord, View};
 
 use super::kinds::GrantType;
 use super::record::{Client, Clients};
@@ -52,7 +52,8 @@ pub(crate) fn list_with_home_page(
         Some(id) => super::get(view, realm, id)?.map(|last| ((realm.clone(), sort_key(&last.row)), last.key)),
         None => None,
     };
-    match view.page_index::<ClientsWithHomePage>(realm, after.as_ref().map(|(index_key, key)| (index_key, key)), limit) {
+    match view.page_index::<ClientsWithHomePage>(realm, after.as_ref().map(|(index_key, key)| (index_key, key)), limit)
+    {
         Err(abort) if abort.is_backfilling() => Ok(Vec::new()),
         found => found,
     }

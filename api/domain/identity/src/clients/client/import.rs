@@ -6,7 +6,7 @@ use zeroize::Zeroizing;
 
 use super::create::{CreateClientError, NewClient, create_unchecked};
 use super::patch::{ClientPatch, InvalidClientError, parse_scope_list};
-use super::secret::{self, ClientSecret, MIN_SECRET_CHARS, MAX_SECRET_BYTES};
+use super::secret::{self, ClientSecret, MAX_SECRET_BYTES, MIN_SECRET_CHARS};
 use super::{AuthMethod, Client, GrantType, uris};
 use crate::access::{self, Caller, Permission};
 use crate::ids::ClientId;
@@ -68,7 +68,10 @@ fn retain_supported(
     let Some(Value::Array(entries)) = fields.get_mut(name) else { return };
     entries.retain(|entry| {
         let entry = entry.as_str().unwrap_or_default();
-        notes.extend((!is_supported(entry)).then(|| format!("without {} in {name} ({reason})", text::to_single_line(entry, MAX_NOTE_VALUE_CHARS))));
+        notes
+            .extend((!is_supported(entry)).then(|| {
+                format!("without {} in {name} ({reason})", text::to_single_line(entry, MAX_NOTE_VALUE_CHARS))
+            }));
         is_supported(entry)
     });
 }
@@ -83,7 +86,8 @@ fn adapt_fields(
         let reason = "it must be exact, and http is allowed only for loopback addresses";
         retain_supported(&mut fields, (name, reason), |uri| uris::is_redirect(uri) && !uri.contains('*'), &mut notes);
     }
-    let has_redirects = fields.get("redirect_uris").and_then(Value::as_array).is_some_and(|entries| !entries.is_empty());
+    let has_redirects =
+        fields.get("redirect_uris").and_then(Value::as_array).is_some_and(|entries| !entries.is_empty());
     let can_be_used = |name: &str| match GrantType::by_name(name) {
         Some(GrantType::AuthorizationCode | GrantType::Implicit) => has_redirects,
         grant => grant.is_some(),
@@ -95,8 +99,13 @@ fn adapt_fields(
         fields.insert("grant_types".to_owned(), json!([GrantType::RefreshToken.name()]));
     }
     let scopes = fields.get("scope").and_then(Value::as_str).unwrap_or_default().split_whitespace();
-    let (scopes, unsupported): (Vec<&str>, Vec<&str>) = scopes.partition(|entry| parse_scope_list(entry, &realm.path_scopes).is_ok());
-    notes.extend(unsupported.into_iter().map(|entry| format!("without the scope {}", text::to_single_line(entry, MAX_NOTE_VALUE_CHARS))));
+    let (scopes, unsupported): (Vec<&str>, Vec<&str>) =
+        scopes.partition(|entry| parse_scope_list(entry, &realm.path_scopes).is_ok());
+    notes.extend(
+        unsupported
+            .into_iter()
+            .map(|entry| format!("without the scope {}", text::to_single_line(entry, MAX_NOTE_VALUE_CHARS))),
+    );
     let scopes = scopes.join(" ");
     fields.insert("scope".to_owned(), scopes.into());
     fields.entry("client_name").or_insert_with(|| imported.id.as_str().into());
@@ -207,6 +216,7 @@ pub fn diff_client(
         ImportedSecret::Digest(_) => row.secrets.iter().any(|secret| !secret.is_prehashed),
         ImportedSecret::Plain(_) | ImportedSecret::None => false,
     };
-    let entries = [("settings", !is_valid || expected != row), ("active", row.active != imported.active), ("secret", secret)];
+    let entries =
+        [("settings", !is_valid || expected != row), ("active", row.active != imported.active), ("secret", secret)];
     Ok(Some(entries.into_iter().filter(|(_, differs)| *differs).map(|(name, _)| name).collect()))
 }

@@ -4,7 +4,7 @@ use serde_json::{Map, Value, json};
 use x509_parser::pem::Pem;
 
 use super::kinds::AssertionAlg;
-use super::public_key::{PublicKeyError, PublicKey};
+use super::public_key::{PublicKey, PublicKeyError};
 
 /// Maximum number of keys in a set. A client normally has one, or two during a rotation.
 pub const MAX_KEYS: usize = 32;
@@ -35,7 +35,9 @@ impl KeySetError {
             Self::Malformed => "a JSON Web Key Set, or public keys or certificates in PEM",
             Self::PrivateKey => "public keys only",
             Self::TooManyKeys => "at most 32 keys",
-            Self::NoSigningKey => "a key that verifies signatures: RSA of 2048 to 8192 bits, P-256, P-384, P-521 or Ed25519",
+            Self::NoSigningKey => {
+                "a key that verifies signatures: RSA of 2048 to 8192 bits, P-256, P-384, P-521 or Ed25519"
+            }
         }
     }
 }
@@ -150,9 +152,9 @@ fn pem_to_jwks(text: &str) -> Result<String, KeySetError> {
             _ => return Err(KeySetError::Malformed),
         };
         keys.push(
-            key.map_err(
-                |error| if error == PublicKeyError::Malformed { KeySetError::Malformed } else { KeySetError::NoSigningKey },
-            )?
+            key.map_err(|error| {
+                if error == PublicKeyError::Malformed { KeySetError::Malformed } else { KeySetError::NoSigningKey }
+            })?
             .to_jwk(),
         );
         if keys.len() > MAX_KEYS {

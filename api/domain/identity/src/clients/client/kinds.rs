@@ -122,7 +122,9 @@ impl SupportedGrant {
     #[must_use]
     pub const fn since(self) -> ClusterLevel {
         match self {
-            Self::AuthorizationCode | Self::RefreshToken | Self::ClientCredentials | Self::Password => ClusterLevel::FIRST,
+            Self::AuthorizationCode | Self::RefreshToken | Self::ClientCredentials | Self::Password => {
+                ClusterLevel::FIRST
+            }
             // The level that introduced their tables.
             Self::TokenExchange | Self::DeviceCode => ClusterLevel(2),
         }

@@ -10,7 +10,7 @@ use super::secret::{self, ClientSecret};
 use super::{put, registration, role_audiences};
 use crate::access::{self, Caller, PrivilegeHolder};
 use crate::app_role::RoleCatalogues;
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::expiry;
 use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
@@ -202,7 +202,12 @@ pub fn rotate_secret(
 
 /// Deletes a client and its owners without an access check, and revokes every token issued to it. Returns whether the
 /// client existed.
-pub(crate) fn delete_unchecked(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Result<bool, AbortError> {
+pub(crate) fn delete_unchecked(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: &ClientId,
+    caller: &Caller,
+) -> Result<bool, AbortError> {
     let key = (realm.clone(), id.clone());
     let Some(old) = tx.get::<Clients>(&key)? else { return Ok(false) };
     tx.delete::<Clients>(&key)?;

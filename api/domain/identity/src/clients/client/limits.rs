@@ -51,7 +51,10 @@ pub(super) fn redirects(values: &[String], _: &Realm) -> ValidationResult {
 
 pub(super) fn lockable(fields: &[String], _: &Realm) -> ValidationResult {
     let are_known = fields.iter().all(|field| super::locks::is_lockable(field));
-    require(fields.len() <= MAX_LIST && are_known, "names of fields that owners can set, such as scope or redirect_uris")
+    require(
+        fields.len() <= MAX_LIST && are_known,
+        "names of fields that owners can set, such as scope or redirect_uris",
+    )
 }
 
 pub(super) fn client_ids(ids: &[String], _: &Realm) -> ValidationResult {

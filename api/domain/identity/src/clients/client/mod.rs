@@ -1,12 +1,12 @@
 //! OAuth clients. A client record holds INDIGO IAM's whole client object.
 
 mod assertion;
+mod auth_patch;
 mod authenticate;
 mod certificate;
 mod create;
-mod revoke_tokens;
-pub(crate) mod import;
 mod home_page;
+pub(crate) mod import;
 pub(crate) mod jws;
 mod key_set;
 mod kinds;
@@ -15,36 +15,37 @@ mod limits;
 pub(crate) mod locks;
 mod object;
 mod patch;
-mod auth_patch;
 mod public_key;
 mod record;
 pub mod registration;
 mod request_object;
+mod reset_credentials;
+mod revoke_tokens;
 mod role_audiences;
 pub(crate) mod saml;
 mod search;
 mod secret;
-mod reset_credentials;
 mod uris;
 pub(crate) mod used_assertion;
 
 #[cfg(test)]
-mod certificate_test;
-#[cfg(test)]
 mod assertion_test;
+#[cfg(test)]
+mod certificate_test;
 #[cfg(test)]
 mod tests;
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, View};
 
-pub use assertion::{ASSERTION_TYPE, Assertion, AssertionError, LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_LIFETIME_SECONDS};
+pub use assertion::{
+    ASSERTION_TYPE, Assertion, AssertionError, LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_LIFETIME_SECONDS,
+};
 pub use authenticate::{
-    AuthenticatedClient, ClientAuthError, FetchedKeys, PresentedCredentials, ClientProof, RegisteredAuthMethod, authenticate, authenticate_once,
-    load_auth_method,
+    AuthenticatedClient, ClientAuthError, ClientProof, FetchedKeys, PresentedCredentials, RegisteredAuthMethod,
+    authenticate, authenticate_once, load_auth_method,
 };
 pub use certificate::ClientCertificate;
 pub use create::{CreateClientError, CreatedClient, NewClient, create};
-pub use revoke_tokens::{revoke_access_tokens, revoke_tokens};
 pub use home_page::ClientsWithHomePage;
 pub(crate) use home_page::list_with_home_page;
 pub use jws::verify_jwt_signature;
@@ -53,19 +54,21 @@ pub use kinds::{
     AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, SupportedGrant,
 };
 pub use lifecycle::{
-    SecretNotUsedError, ClientNotFoundError, ClientOperationError, RevocationScope, delete, is_current_secret, rotate_secret, set_active, update,
+    ClientNotFoundError, ClientOperationError, RevocationScope, SecretNotUsedError, delete, is_current_secret,
+    rotate_secret, set_active, update,
 };
 pub use object::{ClientObject, to_object};
 pub use patch::{ClientPatch, InvalidClientError};
 pub(crate) use patch::{ID_TOKEN_ALGS_SINCE, SIGNED_USERINFO_SINCE};
 pub use record::{Client, ClientNotBefore, Clients, FederationTrust};
 pub use request_object::{RequestObject, RequestObjectError};
+pub use reset_credentials::reset_credentials;
+pub use revoke_tokens::{revoke_access_tokens, revoke_tokens};
 pub(crate) use role_audiences::ClientsWithRoleAudience;
 pub use role_audiences::has_unknown_role_audience;
 pub use saml::SamlSettings;
-pub use search::{ClientOrder, ClientSearch, ClientMatch, SearchField};
+pub use search::{ClientMatch, ClientOrder, ClientSearch, SearchField};
 pub use secret::{ClientSecret, MIN_SECRET_CHARS};
-pub use reset_credentials::reset_credentials;
 pub use uris::is_redirect as is_redirect_uri;
 
 pub(crate) use lifecycle::delete_unchecked;
@@ -80,7 +83,11 @@ pub const MAX_PAGE: usize = 100;
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn get(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<StoredRecord<Clients>>, AbortError> {
+pub(crate) fn get(
+    read: &impl Read,
+    realm: &RealmId,
+    id: &ClientId,
+) -> Result<Option<StoredRecord<Clients>>, AbortError> {
     read.get::<Clients>(&(realm.clone(), id.clone()))
 }
 

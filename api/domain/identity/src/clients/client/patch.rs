@@ -8,7 +8,7 @@ use super::kinds::{AuthMethod, CodeChallengeMethod, GrantType, IdTokenAlg, Respo
 use super::limits::{MAX_LIST, any, at_most, client_ids, description, lockable, page, redirects, sector, server};
 use super::record::Client;
 use super::{key_set, role_audiences, secret, uris};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::json::given;
 use crate::realm::Realm;
 use crate::scope::{ScopeList, canonicalise};
@@ -283,7 +283,9 @@ impl ClientPatch {
 /// Parses an algorithm name. Returns `None` if the name is empty.
 fn parse_alg(field: &'static str, name: &str) -> Result<Option<IdTokenAlg>, InvalidClientError> {
     match IdTokenAlg::by_name(name) {
-        None if !name.is_empty() => invalid(field, "one of RS256, RS384, RS512, PS256, PS384, PS512, HS256, HS384, HS512 or ES256"),
+        None if !name.is_empty() => {
+            invalid(field, "one of RS256, RS384, RS512, PS256, PS384, PS512, HS256, HS384, HS512 or ES256")
+        }
         alg => Ok(alg),
     }
 }
@@ -332,7 +334,9 @@ fn validate_record(row: &Client, realm: &Realm, level: ClusterLevel) -> Result<(
     check_declared(row, realm, level)?;
     check_key(row)?;
     // Most contacts are email addresses, but any way to reach someone is allowed (RFC 7591 §2).
-    if row.contacts.len() > MAX_LIST || !row.contacts.iter().all(|contact| text::validate(contact, 1, MAX_CONTACT_CHARS).is_ok()) {
+    if row.contacts.len() > MAX_LIST
+        || !row.contacts.iter().all(|contact| text::validate(contact, 1, MAX_CONTACT_CHARS).is_ok())
+    {
         return invalid("contacts", "at most 100, each of at most 254 visible characters");
     }
     if row.grant_types.is_empty() {

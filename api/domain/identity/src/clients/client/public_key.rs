@@ -87,9 +87,13 @@ impl PublicKey {
     pub(super) fn from_jwk(key: &Map<String, Value>) -> Result<Self, PublicKeyError> {
         let text = |member| key.get(member).and_then(Value::as_str);
         let parsed = match (text("kty"), text("crv")) {
-            (Some("RSA"), _) => Self::Rsa { modulus: strip_leading_zeros(&decode_member(key, "n")?), exponent: strip_leading_zeros(&decode_member(key, "e")?) },
+            (Some("RSA"), _) => Self::Rsa {
+                modulus: strip_leading_zeros(&decode_member(key, "n")?),
+                exponent: strip_leading_zeros(&decode_member(key, "e")?),
+            },
             (Some("EC"), Some(name)) => {
-                let (curve, .., length) = Curve::ALL.into_iter().find(|curve| curve.1 == name).ok_or(PublicKeyError::UnsupportedType)?;
+                let (curve, .., length) =
+                    Curve::ALL.into_iter().find(|curve| curve.1 == name).ok_or(PublicKeyError::UnsupportedType)?;
                 let mut point = vec![UNCOMPRESSED_PREFIX];
                 for member in ["x", "y"] {
                     let coordinate = strip_leading_zeros(&decode_member(key, member)?);
@@ -108,11 +112,14 @@ impl PublicKey {
     pub(super) fn from_spki(info: &SubjectPublicKeyInfo<'_>) -> Result<Self, PublicKeyError> {
         let algorithm = info.algorithm.algorithm.to_id_string();
         let parsed = match info.parsed() {
-            Ok(Parsed::RSA(key)) => Self::Rsa { modulus: strip_leading_zeros(key.modulus), exponent: strip_leading_zeros(key.exponent) },
+            Ok(Parsed::RSA(key)) => {
+                Self::Rsa { modulus: strip_leading_zeros(key.modulus), exponent: strip_leading_zeros(key.exponent) }
+            }
             Ok(Parsed::EC(point)) => {
                 let curve_oid = info.algorithm.parameters.as_ref().and_then(|curve_oid| curve_oid.as_oid().ok());
                 let curve_oid = curve_oid.ok_or(PublicKeyError::UnsupportedType)?.to_id_string();
-                let (curve, ..) = Curve::ALL.into_iter().find(|curve| curve.2 == curve_oid).ok_or(PublicKeyError::UnsupportedType)?;
+                let (curve, ..) =
+                    Curve::ALL.into_iter().find(|curve| curve.2 == curve_oid).ok_or(PublicKeyError::UnsupportedType)?;
                 Self::Ec(curve, point.data().to_vec())
             }
             _ if algorithm == ED25519_OID => Self::Ed25519(info.subject_public_key.data.to_vec()),
@@ -184,9 +191,9 @@ impl PublicKey {
             return false;
         }
         match self {
-            Self::Rsa { modulus: n, exponent: e } => {
-                rsa_parameters(alg).is_some_and(|parameters| RsaPublicKeyComponents { n, e }.verify(parameters, message, signature).is_ok())
-            }
+            Self::Rsa { modulus: n, exponent: e } => rsa_parameters(alg).is_some_and(|parameters| {
+                RsaPublicKeyComponents { n, e }.verify(parameters, message, signature).is_ok()
+            }),
             Self::Ec(curve, point) => {
                 UnparsedPublicKey::new(curve.verification(), point).verify(message, signature).is_ok()
             }

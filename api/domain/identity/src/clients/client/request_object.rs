@@ -80,7 +80,8 @@ impl RequestObject {
         if jws.alg().method() != AuthMethod::PrivateKeyJwt {
             return Err(RequestObjectError::UnsupportedAlgorithm);
         }
-        let mut claims: RequestClaims = serde_json::from_slice(&claims).map_err(|_| RequestObjectError::InvalidClaims)?;
+        let mut claims: RequestClaims =
+            serde_json::from_slice(&claims).map_err(|_| RequestObjectError::InvalidClaims)?;
         let claimed_id = claims.parameters.entry("client_id").or_insert_with(|| client_id.into());
         if *claimed_id != client_id || claims.iss != client_id {
             return Err(RequestObjectError::WrongClient);
@@ -120,7 +121,10 @@ impl RequestObject {
         if !resolve_keys(client, fetched).is_some_and(|keys| self.is_signed_by(&keys)) {
             return Err(RequestObjectError::InvalidSignature);
         }
-        Ok(parameters.iter().flat_map(|(name, value)| to_parameter_values(value).map(|text| (name.clone(), text))).collect())
+        Ok(parameters
+            .iter()
+            .flat_map(|(name, value)| to_parameter_values(value).map(|text| (name.clone(), text)))
+            .collect())
     }
 }
 
@@ -128,5 +132,8 @@ impl RequestObject {
 /// `claims`, becomes its JSON text.
 fn to_parameter_values(value: &Value) -> impl Iterator<Item = String> {
     let items = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
-    items.iter().filter(|item| !item.is_null()).map(|item| item.as_str().map_or_else(|| item.to_string(), str::to_owned))
+    items
+        .iter()
+        .filter(|item| !item.is_null())
+        .map(|item| item.as_str().map_or_else(|| item.to_string(), str::to_owned))
 }

@@ -2,14 +2,16 @@
 
 use raft_store_core::Tx;
 
-use super::lifecycle::{SecretNotUsedError, ClientNotFoundError, ClientOperationError, RevocationScope, rotate_secret, set_active};
+use super::lifecycle::{
+    ClientNotFoundError, ClientOperationError, RevocationScope, SecretNotUsedError, rotate_secret, set_active,
+};
 use super::registration;
 use super::secret::ClientSecret;
 use crate::TxResult;
 use crate::access::Caller;
 use crate::domain_error::DomainError;
 use crate::ids::{ClientId, RealmId};
-use crate::step::{self, TransactionStep, HandlerError};
+use crate::step::{self, HandlerError, TransactionStep};
 
 /// Revokes a client's secret, registration access token and all its tokens, sets `secret`, which must be fresh, and
 /// enables the client. Returns whether the secret was set: a client whose authentication method uses none gets none.

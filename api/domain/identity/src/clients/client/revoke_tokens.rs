@@ -14,7 +14,12 @@ use crate::{TxResult, reject};
 ///
 /// # Errors
 /// Inner: the client does not exist.
-pub fn revoke_tokens(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> TxResult<(), ClientNotFoundError> {
+pub fn revoke_tokens(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: &ClientId,
+    caller: &Caller,
+) -> TxResult<(), ClientNotFoundError> {
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     if super::get(tx, realm, id)?.is_none() {
         return reject(ClientNotFoundError);

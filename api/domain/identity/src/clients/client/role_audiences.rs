@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, RecordSet, SetId, SetAccessPath, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, Tx};
 
 use super::patch::{ClientPatch, InvalidClientError};
 use super::record::{Client, Clients};

@@ -2,7 +2,7 @@
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Table, TableId, Tx};
-use woad_saml::{SamlSp, NameId};
+use woad_saml::{NameId, SamlSp};
 
 use super::kinds::{AuthMethod, GrantType};
 use super::patch::{ClientPatch, InvalidClientError};
@@ -72,7 +72,11 @@ pub(crate) fn find_by_entity_id(
         return Ok(None);
     }
     let Some(entity) = read.get::<SamlEntities>(&entity_key(realm, entity_id))? else { return Ok(None) };
-    super::get(read, realm, &ClientId::parse(&entity.row.client).map_err(|_| AbortError::corrupt("client of an entity id"))?)
+    super::get(
+        read,
+        realm,
+        &ClientId::parse(&entity.row.client).map_err(|_| AbortError::corrupt("client of an entity id"))?,
+    )
 }
 
 /// Updates the entity id table after a change to a client. `rows` holds the old and the new record, or `None` for a
@@ -88,7 +92,10 @@ pub(super) fn sync_entity_id(
     }
     if let Some(new) = new {
         if tx.get::<SamlEntities>(&new)?.is_some() {
-            return Ok(Err(InvalidClientError { field: METADATA_FIELD, reason: "another client already has this entityID" }));
+            return Ok(Err(InvalidClientError {
+                field: METADATA_FIELD,
+                reason: "another client already has this entityID",
+            }));
         }
         // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<SamlEntities>(new, SamlEntity { client: id.to_string() })?;
@@ -125,7 +132,9 @@ impl ClientPatch {
         let invalid = |reason| InvalidClientError { field: METADATA_FIELD, reason };
         if let Some(metadata) = &self.saml_metadata {
             if level < SamlEntities::SINCE || row.dynamically_registered {
-                return Err(invalid("not available for a dynamically registered client, or until the cluster's upgrade is finalised"));
+                return Err(invalid(
+                    "not available for a dynamically registered client, or until the cluster's upgrade is finalised",
+                ));
             }
             let application = SamlSp::parse(metadata).map_err(invalid)?;
             row.redirect_uris =
@@ -141,7 +150,8 @@ impl ClientPatch {
             row.saml.get_or_insert_default().application = application;
         }
         let Some(saml) = &mut row.saml else {
-            let has_saml_fields = self.saml_name_id.is_some() || self.saml_attributes.is_some() || self.saml_encrypt.is_some();
+            let has_saml_fields =
+                self.saml_name_id.is_some() || self.saml_attributes.is_some() || self.saml_encrypt.is_some();
             return if has_saml_fields { Err(invalid("required by the other SAML settings")) } else { Ok(()) };
         };
         saml.name_id = self.saml_name_id.as_ref().unwrap_or(&saml.name_id).trim().to_ascii_lowercase();

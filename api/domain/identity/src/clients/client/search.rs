@@ -92,10 +92,14 @@ impl ClientSearch {
         let in_redirect_uri = || client.redirect_uris.iter().any(|uri| contains(uri));
         match self.field {
             SearchField::Name => contains(id.as_str()) || contains(&client.client_name),
-            SearchField::NameOrRedirectUri => contains(id.as_str()) || contains(&client.client_name) || in_redirect_uri(),
+            SearchField::NameOrRedirectUri => {
+                contains(id.as_str()) || contains(&client.client_name) || in_redirect_uri()
+            }
             SearchField::Contacts => client.contacts.iter().any(|contact| contains(contact)),
             SearchField::Scope => client.scope.split_whitespace().any(contains),
-            SearchField::GrantType => GrantType::ALL.iter().any(|grant| client.allows_grant(*grant) && contains(grant.name())),
+            SearchField::GrantType => {
+                GrantType::ALL.iter().any(|grant| client.allows_grant(*grant) && contains(grant.name()))
+            }
             SearchField::RedirectUri => in_redirect_uri(),
         }
     }

@@ -33,8 +33,8 @@ impl ClientSecret {
     /// many, or characters that a secret may not contain (RFC 6749 appendix A.2).
     #[must_use]
     pub fn from_existing(text: &str) -> Option<Self> {
-        let is_valid =
-            (MIN_SECRET_CHARS..=MAX_SECRET_BYTES).contains(&text.len()) && text.bytes().all(|byte| matches!(byte, b' '..=b'~'));
+        let is_valid = (MIN_SECRET_CHARS..=MAX_SECRET_BYTES).contains(&text.len())
+            && text.bytes().all(|byte| matches!(byte, b' '..=b'~'));
         is_valid.then(|| Self(Zeroizing::new(text.to_owned())))
     }
 

@@ -118,7 +118,8 @@ fn a_new_secret_revokes_the_old_one() {
     fixture.add_client("robot", "openid", ClientPatch::default());
     let token = fixture.issue_token("robot");
     let new_secret = ClientSecret::from_random(&[2; 64]);
-    let rotate = |revocation| fixture.transact(|tx| rotate_secret(tx, &vo(), &id("robot"), &new_secret, revocation, &root()));
+    let rotate =
+        |revocation| fixture.transact(|tx| rotate_secret(tx, &vo(), &id("robot"), &new_secret, revocation, &root()));
     rotate(RevocationScope::SecretOnly).unwrap();
     assert_eq!(fixture.login("robot"), Err(ClientAuthError::WrongSecret));
     assert!(fixture.authenticate_client("robot", Some(new_secret.reveal()), AuthMethod::ClientSecretBasic).is_ok());
@@ -255,7 +256,8 @@ fn ids_are_unique_and_clients_are_listed_by_pages() {
     for name in ["c", "a", "b"] {
         fixture.add_client(name, "openid", ClientPatch::default());
     }
-    let again = fixture.create_client("a", patch(json!({"client_name": "Again", "grant_types": ["client_credentials"]})));
+    let again =
+        fixture.create_client("a", patch(json!({"client_name": "Again", "grant_types": ["client_credentials"]})));
     assert_eq!(again.unwrap_err(), CreateClientError::AlreadyExists);
     let page = |after: Option<&str>| -> Vec<String> {
         let after = after.map(id);
@@ -331,7 +333,9 @@ fn revoked_tokens_never_become_valid_again() {
             }
             _ => {
                 let revocation = RevocationScope::IncludingTokens;
-                fixture.transact(|tx| rotate_secret(tx, &vo(), &id("robot"), &new_secret, revocation, &root())).unwrap();
+                fixture
+                    .transact(|tx| rotate_secret(tx, &vo(), &id("robot"), &new_secret, revocation, &root()))
+                    .unwrap();
             }
         }
         assert!(revoked.iter().all(|token| !fixture.is_active(token)), "round {round}");
@@ -358,7 +362,9 @@ fn new_fields_can_be_set_only_after_the_upgrade_is_finalised() {
         [("requests_per_minute", json!(60), 2), ("userinfo_signed_response_alg", json!("ES256"), 3)]
     {
         let patch = patch(json!({ field: value }));
-        let at = |level| patch.apply(&mut row.clone(), &realm, ClusterLevel(level)).unwrap().map_err(|invalid| invalid.field);
+        let at = |level| {
+            patch.apply(&mut row.clone(), &realm, ClusterLevel(level)).unwrap().map_err(|invalid| invalid.field)
+        };
         assert_eq!((at(since - 1), at(since)), (Err(field), Ok(())));
     }
 }

@@ -74,7 +74,8 @@ fn is_private_use_uri(text: &str) -> bool {
     let is_well_formed = scheme.len() > 1
         && scheme.starts_with(|first: char| first.is_ascii_lowercase())
         && scheme.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'+' | b'-' | b'.'));
-    let is_reserved = RESERVED_SCHEMES.contains(&scheme.as_str()) || RESERVED_SCHEME_PREFIXES.iter().any(|start| scheme.starts_with(start));
+    let is_reserved = RESERVED_SCHEMES.contains(&scheme.as_str())
+        || RESERVED_SCHEME_PREFIXES.iter().any(|start| scheme.starts_with(start));
     is_well_formed && !is_reserved && !rest.is_empty() && is_printable(text) && Url::parse(text).is_ok()
 }
 

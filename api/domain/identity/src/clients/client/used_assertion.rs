@@ -32,7 +32,13 @@ impl Table for UsedAssertions {
 }
 
 /// Records the use of a JWT that a client or key signed with this `jti`. Returns `false` if it was already used.
-pub(crate) fn mark_used(tx: &mut Tx<'_>, realm: &RealmId, signer: &str, jti: &str, expires_at: Timestamp) -> Result<bool, AbortError> {
+pub(crate) fn mark_used(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    signer: &str,
+    jti: &str,
+    expires_at: Timestamp,
+) -> Result<bool, AbortError> {
     let mut hash = Context::new(&SHA256);
     hash.update(signer.as_bytes());
     // A separator: no signer's name contains this byte.

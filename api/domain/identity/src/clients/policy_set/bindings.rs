@@ -41,7 +41,10 @@ pub fn guard_against_group_changes(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(
 }
 
 /// Returns the current version of each client's policies, under one guard.
-pub(crate) fn current_versions(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<PolicyVersions>>, AbortError> {
+pub(crate) fn current_versions(
+    read: &impl Read,
+    realm: &RealmId,
+) -> Result<Vec<StoredRecord<PolicyVersions>>, AbortError> {
     if read.level() < PolicySets::SINCE {
         return Ok(Vec::new());
     }
@@ -64,7 +67,10 @@ pub fn find_exact_group(view: &View<'_>, realm: &RealmId, name: &str) -> Result<
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_bindings(read: &impl Read, version: &StoredRecord<PolicyVersions>) -> Result<BTreeMap<String, FileBindings>, AbortError> {
+pub fn load_bindings(
+    read: &impl Read,
+    version: &StoredRecord<PolicyVersions>,
+) -> Result<BTreeMap<String, FileBindings>, AbortError> {
     let ((realm, client, _), mut all) = (&version.key, version.row.bindings.clone());
     for (name, written_in) in version.row.files.iter().filter(|(name, _)| !version.row.bindings.contains_key(*name)) {
         let file = read.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.clone(), *written_in))?;

@@ -89,7 +89,8 @@ pub fn entity_literals<'a>(file: &str, text: &'a str) -> Vec<EntityLiteral<'a>> 
             _ => is_in_list.then_some("Group"),
         };
         if let Some(kind) = kind
-            && let Some(id) = if file.ends_with(JSON_EXTENSION) { serde_json::from_str(token).ok() } else { unescape(token) }
+            && let Some(id) =
+                if file.ends_with(JSON_EXTENSION) { serde_json::from_str(token).ok() } else { unescape(token) }
         {
             literals.push(EntityLiteral { kind, id, span: start..start + token.len() });
         }

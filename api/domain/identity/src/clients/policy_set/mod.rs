@@ -4,7 +4,7 @@ mod bindings;
 mod literals;
 mod record;
 
-pub use bindings::{BINDINGS_SINCE, load_bindings, find_exact_group, guard_against_group_changes};
+pub use bindings::{BINDINGS_SINCE, find_exact_group, guard_against_group_changes, load_bindings};
 pub(crate) use bindings::{GroupNameMarker, current_versions};
 pub use literals::{EntityLiteral, POLICY_EXTENSION, entity_literals};
 pub(crate) use record::delete_policy_set;

@@ -75,7 +75,9 @@ pub fn next_task(view: &View<'_>, chain: &AuditChain) -> Result<Option<Checkpoin
     let head = view.audit_head(chain.name())?;
     let last = view.get::<Checkpoints>(&name)?.map(|stored| stored.row).unwrap_or_default();
     let new_events = head.count.saturating_sub(last.count);
-    if new_events >= CHECKPOINT_AFTER_EVENTS || (new_events > 0 && now.0 >= last.at_ms.saturating_add(CHECKPOINT_AFTER_MS)) {
+    if new_events >= CHECKPOINT_AFTER_EVENTS
+        || (new_events > 0 && now.0 >= last.at_ms.saturating_add(CHECKPOINT_AFTER_MS))
+    {
         return Ok(task(CheckpointAction::Checkpoint, head));
     }
     let Some(retention) = view.get::<Retentions>(&name)? else { return Ok(None) };
@@ -83,7 +85,8 @@ pub fn next_task(view: &View<'_>, chain: &AuditChain) -> Result<Option<Checkpoin
     let from = view.audit_base(chain.name())?.head.count + 1;
     let oldest = view.audit_events(chain.name(), from, usize::try_from(MAX_PRUNED).unwrap_or(usize::MAX))?;
     let last = oldest.iter().take_while(|event| event.stamp.0 < cutoff).last();
-    Ok(last.and_then(|last| task(CheckpointAction::Prune { from }, ChainHead { count: last.number, digest: last.head })))
+    Ok(last
+        .and_then(|last| task(CheckpointAction::Prune { from }, ChainHead { count: last.number, digest: last.head })))
 }
 
 /// Generates the key that signs checkpoints, for a cluster that has none.

@@ -11,14 +11,17 @@ mod redaction;
 mod retention;
 mod search;
 
-pub use checkpoint::{CHECKPOINT_AFTER_EVENTS, CHECKPOINT_AFTER_MS, CheckpointTask, ChainVerificationInfo, CheckpointAction, next_task, generate_key, sign_head, load_verification_info, store_key, apply_task};
+pub use checkpoint::{
+    CHECKPOINT_AFTER_EVENTS, CHECKPOINT_AFTER_MS, ChainVerificationInfo, CheckpointAction, CheckpointTask, apply_task,
+    generate_key, load_verification_info, next_task, sign_head, store_key,
+};
 pub use log_line::{AuditLogLine, build_log_lines};
 pub use record::{AuditKeys, Checkpoints, Retentions};
 pub use redaction::{RedactedEvent, RedactedEvents, fill_redacted_bodies};
 pub(crate) use redaction::{erase_completely, redact};
 pub use retention::{MAX_KEEP_DAYS, erase_event, set_retention};
-pub(crate) use search::search_chain;
 pub(crate) use search::revision_before;
-pub use search::{EventName, AuditSearchPage, MAX_SCANNED, AuditFilter, UnknownEventError, search_cluster};
+pub(crate) use search::search_chain;
+pub use search::{AuditFilter, AuditSearchPage, EventName, MAX_SCANNED, UnknownEventError, search_cluster};
 
 pub use crate::event::{AuditActor, AuditEventBody};

@@ -15,7 +15,12 @@ pub const MAX_KEEP_DAYS: u32 = 36_500;
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller should propagate.
-pub fn set_retention(tx: &mut Tx<'_>, chain: &AuditChain, days: Option<u32>, caller: &Caller) -> Result<TxDecision<()>, AbortError> {
+pub fn set_retention(
+    tx: &mut Tx<'_>,
+    chain: &AuditChain,
+    days: Option<u32>,
+    caller: &Caller,
+) -> Result<TxDecision<()>, AbortError> {
     caller.require_operator()?;
     let name = chain.name().to_owned();
     let days = days.map(|days| days.clamp(1, MAX_KEEP_DAYS));
@@ -35,7 +40,12 @@ pub fn set_retention(tx: &mut Tx<'_>, chain: &AuditChain, days: Option<u32>, cal
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller should propagate.
-pub fn erase_event(tx: &mut Tx<'_>, chain: &AuditChain, number: u64, caller: &Caller) -> Result<TxDecision<()>, AbortError> {
+pub fn erase_event(
+    tx: &mut Tx<'_>,
+    chain: &AuditChain,
+    number: u64,
+    caller: &Caller,
+) -> Result<TxDecision<()>, AbortError> {
     caller.require_operator()?;
     redaction::erase_completely(tx, chain, number)?;
     event::record(tx, chain, "audit.erase", &number.to_string(), serde_json::Value::Null, caller)?;

@@ -81,7 +81,11 @@ pub struct AuditSearchPage {
 ///
 /// # Errors
 /// When the caller is not an operator, or storage fails.
-pub fn search_cluster(view: &View<'_>, filter: &AuditFilter<'_>, caller: &Caller) -> Result<AuditSearchPage, AbortError> {
+pub fn search_cluster(
+    view: &View<'_>,
+    filter: &AuditFilter<'_>,
+    caller: &Caller,
+) -> Result<AuditSearchPage, AbortError> {
     caller.require_operator()?;
     search_chain(view, &AuditChain::Cluster, filter, None)
 }
@@ -95,8 +99,10 @@ pub(crate) fn search_chain(
 ) -> Result<AuditSearchPage, AbortError> {
     let chain = audit_chain.name();
     let stored_range = view.audit_base(chain)?.head.count + 1..view.audit_head(chain)?.count + 1;
-    let since = filter.since.map_or(Ok(stored_range.start), |at| first_event_at(view, chain, stored_range.clone(), at))?;
-    let until = filter.until.map_or(Ok(stored_range.end), |at| first_event_at(view, chain, stored_range.clone(), at))?;
+    let since =
+        filter.since.map_or(Ok(stored_range.start), |at| first_event_at(view, chain, stored_range.clone(), at))?;
+    let until =
+        filter.until.map_or(Ok(stored_range.end), |at| first_event_at(view, chain, stored_range.clone(), at))?;
     let mut next = filter.before.map_or(until, |before| before.min(until));
     let last = next.saturating_sub(MAX_SCANNED).max(since);
     let user = filter.user.map(|id| format!("\"{id}\""));
@@ -123,11 +129,18 @@ pub(crate) fn search_chain(
 }
 
 /// Returns the revision of a chain's last event before a time, or zero if no such event is retained.
-pub(crate) fn revision_before(view: &View<'_>, chain: &str, at: Timestamp) -> Result<raft_store_core::Revision, AbortError> {
+pub(crate) fn revision_before(
+    view: &View<'_>,
+    chain: &str,
+    at: Timestamp,
+) -> Result<raft_store_core::Revision, AbortError> {
     let stored_range = view.audit_base(chain)?.head.count + 1..view.audit_head(chain)?.count + 1;
     let last = first_event_at(view, chain, stored_range.clone(), at)? - 1;
-    let event =
-        stored_range.contains(&last).then(|| view.audit_events(chain, last, 1)).transpose()?.and_then(|mut events| events.pop());
+    let event = stored_range
+        .contains(&last)
+        .then(|| view.audit_events(chain, last, 1))
+        .transpose()?
+        .and_then(|mut events| events.pop());
     Ok(event.map_or(raft_store_core::Revision(0), |event| event.index))
 }
 

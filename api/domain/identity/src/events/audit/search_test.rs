@@ -4,7 +4,7 @@ use super::*;
 use crate::access::{self, Permission};
 use crate::group::{self, NewGroup};
 use crate::ids::GroupId;
-use crate::rejection::{self, RejectionKind, RejectionCounter, ProcessRun};
+use crate::rejection::{self, ProcessRun, RejectionCounter, RejectionKind};
 use crate::testing::{START, TestRealm, root, vo};
 use crate::user::{self, NewUser, Provenance, UserPatch};
 
@@ -29,7 +29,9 @@ fn setup() -> TestRealm {
     fixture.advance_seconds(1);
     let new = NewGroup { id: GROUP, name: "atlas".to_owned(), ..NewGroup::default() };
     fixture.transact(|tx| group::create(tx, &vo(), &new, &admin())).unwrap();
-    fixture.transact(|tx| group::add_member(tx, &vo(), ALICE, GROUP, None, Provenance::Administrator, &admin())).unwrap();
+    fixture
+        .transact(|tx| group::add_member(tx, &vo(), ALICE, GROUP, None, Provenance::Administrator, &admin()))
+        .unwrap();
     fixture.advance_seconds(1);
     fixture.transact(|tx| user::set_status(tx, &vo(), BOB, false, &admin())).unwrap();
     fixture
@@ -37,15 +39,19 @@ fn setup() -> TestRealm {
 
 fn run_search(fixture: &TestRealm, search: &AuditFilter<'_>) -> AuditSearchPage {
     let caller = root();
-    fixture.store.with_view(|view| access::authorize_read(view, &vo(), &caller, Permission::ReadRealm)?.audit_events(search)).unwrap()
+    fixture
+        .store
+        .with_view(|view| access::authorize_read(view, &vo(), &caller, Permission::ReadRealm)?.audit_events(search))
+        .unwrap()
 }
 
 /// Returns the names of the matching events, newest first, with `-` for an erased one.
 fn found_names(fixture: &TestRealm, filter: AuditFilter<'_>) -> Vec<String> {
     let found = run_search(fixture, &AuditFilter { limit: 100, ..filter });
     assert_eq!(found.next, None);
-    let name =
-        |body: &[u8]| serde_json::from_slice::<AuditEventBody<'_>>(body).map_or("-".to_owned(), |said| said.what.into_owned());
+    let name = |body: &[u8]| {
+        serde_json::from_slice::<AuditEventBody<'_>>(body).map_or("-".to_owned(), |said| said.what.into_owned())
+    };
     found.events.iter().map(|event| name(&event.body)).collect()
 }
 
@@ -65,7 +71,10 @@ fn events_are_found_by_user_actor_name_time_and_ip_address() {
     assert_eq!(found_names(&fixture, by("ann")), all[..3]);
     assert_eq!(found_names(&fixture, by("an")), [""; 0]);
     assert_eq!(found_names(&fixture, filter_by_event("user.")), [all[0], all[3], all[4]]);
-    assert_eq!(found_names(&fixture, AuditFilter { user: Some(BOB), ..filter_by_event("user.create") }), ["user.create"]);
+    assert_eq!(
+        found_names(&fixture, AuditFilter { user: Some(BOB), ..filter_by_event("user.create") }),
+        ["user.create"]
+    );
     assert_eq!(found_names(&fixture, AuditFilter { since: at(2), ..AuditFilter::default() }), all[..3]);
     assert_eq!(found_names(&fixture, AuditFilter { until: at(2), ..AuditFilter::default() }), all[3..]);
     assert_eq!(found_names(&fixture, AuditFilter { since: at(1), until: at(2), ..AuditFilter::default() }), all[3..5]);
@@ -83,10 +92,16 @@ fn rejections_are_found_by_subject_and_ip_address() {
     let (rejections, address) = (RejectionCounter::default(), "192.0.2.9".parse::<IpAddr>().unwrap());
     rejections.record(Some(&vo()), RejectionKind::SignIn, &ALICE.to_string(), Some(address));
     for (chain, batch) in rejections.pending_batches(false) {
-        fixture.store.run(|tx| rejection::write_batch(tx, &ProcessRun { node: 1, id: [0; 8] }, &chain, &batch)).unwrap();
+        fixture
+            .store
+            .run(|tx| rejection::write_batch(tx, &ProcessRun { node: 1, id: [0; 8] }, &chain, &batch))
+            .unwrap();
     }
     assert_eq!(found_names(&fixture, AuditFilter { user: Some(ALICE), ..filter_by_event("refused") }), ["refused"]);
-    assert_eq!(found_names(&fixture, AuditFilter { ip_filter: Some(&|from| from == address), ..AuditFilter::default() }), ["refused"]);
+    assert_eq!(
+        found_names(&fixture, AuditFilter { ip_filter: Some(&|from| from == address), ..AuditFilter::default() }),
+        ["refused"]
+    );
 }
 
 #[test]
@@ -129,7 +144,10 @@ fn erased_events_match_only_by_time_and_pruned_ones_never() {
     );
     fixture.commit(|tx| tx.prune_audit(&chain, 1, 4, Vec::new()));
     assert_eq!(found_names(&fixture, AuditFilter::default()), ["user.suspend", "-"]);
-    assert_eq!(found_names(&fixture, AuditFilter { until: Some(START.plus_ms(2000)), ..AuditFilter::default() }), [""; 0]);
+    assert_eq!(
+        found_names(&fixture, AuditFilter { until: Some(START.plus_ms(2000)), ..AuditFilter::default() }),
+        [""; 0]
+    );
 }
 
 #[test]
@@ -137,8 +155,12 @@ fn searching_requires_permission_to_read_the_realm() {
     let (fixture, anonymous) = (setup(), Caller::anonymous(None, "r3"));
     let denied = |found: Result<AuditSearchPage, StoreError>| matches!(found, Err(StoreError::Denied(_)));
     let filter = AuditFilter { limit: 1, ..AuditFilter::default() };
-    let see = |view: &View<'_>| access::authorize_read(view, &vo(), &anonymous, Permission::ReadRealm)?.audit_events(&filter);
+    let see =
+        |view: &View<'_>| access::authorize_read(view, &vo(), &anonymous, Permission::ReadRealm)?.audit_events(&filter);
     assert!(denied(fixture.store.with_view(see)));
     assert!(denied(fixture.store.with_view(|view| search_cluster(view, &filter, &anonymous))));
-    assert_eq!(fixture.store.with_view(|view| search_cluster(view, &filter, &root())).unwrap(), AuditSearchPage::default());
+    assert_eq!(
+        fixture.store.with_view(|view| search_cluster(view, &filter, &root())).unwrap(),
+        AuditSearchPage::default()
+    );
 }

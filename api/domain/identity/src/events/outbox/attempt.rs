@@ -3,7 +3,8 @@
 use raft_store_core::{AbortError, Read as _, Timestamp, Tx, TxDecision};
 
 use super::record::{
-    MessageContents, RETENTION, MessageKind, OutboxMessage, MessageByTopic, MessageKey, Outbox, SealedContent, MessageState, StoredMessage,
+    MessageByTopic, MessageContents, MessageKey, MessageKind, MessageState, Outbox, OutboxMessage, RETENTION,
+    SealedContent, StoredMessage,
 };
 use crate::{TxResult, reject, restore};
 
@@ -111,7 +112,11 @@ pub(super) fn is_interrupted(row: &OutboxMessage, current: &SenderProcess, now: 
 ///
 /// # Errors
 /// When storage fails.
-pub fn resolve_interrupted(tx: &mut Tx<'_>, key: &MessageKey, current: &SenderProcess) -> Result<TxDecision<()>, AbortError> {
+pub fn resolve_interrupted(
+    tx: &mut Tx<'_>,
+    key: &MessageKey,
+    current: &SenderProcess,
+) -> Result<TxDecision<()>, AbortError> {
     let Some(stored) = tx.get::<Outbox>(key)? else { return Ok(TxDecision::NoWrite(())) };
     if !is_interrupted(&stored.row, current, tx.now())? {
         return Ok(TxDecision::NoWrite(()));
@@ -126,7 +131,8 @@ pub fn resolve_interrupted(tx: &mut Tx<'_>, key: &MessageKey, current: &SenderPr
 /// # Errors
 /// When storage fails.
 pub fn give_up(tx: &mut Tx<'_>, key: &MessageKey) -> Result<TxDecision<()>, AbortError> {
-    let is_expired = |stored: &StoredMessage| stored.row.has_state(MessageState::Waiting) && stored.row.ends_ms <= tx.now().0;
+    let is_expired =
+        |stored: &StoredMessage| stored.row.has_state(MessageState::Waiting) && stored.row.ends_ms <= tx.now().0;
     let Some(stored) = tx.get::<Outbox>(key)?.filter(is_expired) else { return Ok(TxDecision::NoWrite(())) };
     let reason = stored.row.answer.is_empty().then(|| "it could not be sent in time".to_owned());
     finish(tx, stored, MessageState::Failed, reason)?;
@@ -138,7 +144,9 @@ fn settle(tx: &mut Tx<'_>, mut stored: StoredMessage, outcome: DeliveryOutcome) 
     match outcome {
         DeliveryOutcome::Sent(response) => finish(tx, stored, MessageState::Sent, Some(response)),
         DeliveryOutcome::Rejected(response) => finish(tx, stored, MessageState::Failed, Some(response)),
-        DeliveryOutcome::Unknown(reason) if stored.row.kind()? == MessageKind::Mail => mark_in_doubt(tx, stored, reason),
+        DeliveryOutcome::Unknown(reason) if stored.row.kind()? == MessageKind::Mail => {
+            mark_in_doubt(tx, stored, reason)
+        }
         DeliveryOutcome::Deferred(response) | DeliveryOutcome::Unknown(response) => {
             stored.row.put_off += 1;
             let next = now.plus_ms(backoff_ms(stored.row.put_off));
@@ -212,7 +220,11 @@ pub(super) fn write_row(tx: &mut Tx<'_>, key: &MessageKey, row: OutboxMessage) -
 }
 
 fn truncate_response(response: String) -> String {
-    if response.chars().count() <= MAX_RESPONSE_CHARS { response } else { response.chars().take(MAX_RESPONSE_CHARS).collect() }
+    if response.chars().count() <= MAX_RESPONSE_CHARS {
+        response
+    } else {
+        response.chars().take(MAX_RESPONSE_CHARS).collect()
+    }
 }
 
 /// Returns the delay for a message that has been deferred this many times.

@@ -19,11 +19,16 @@ fn other_realm() -> RealmId {
     RealmId::parse("other").unwrap()
 }
 
-fn enqueue(fixture: &TestRealm, realm: &RealmId, content: &MessageContent, priority: Priority) -> Result<MessageKey, OutboxError> {
+fn enqueue(
+    fixture: &TestRealm,
+    realm: &RealmId,
+    content: &MessageContent,
+    priority: Priority,
+) -> Result<MessageKey, OutboxError> {
     let mut random = [0xee; 10];
     random[2..].copy_from_slice(&fixture.revision().0.to_be_bytes());
     let new = NewMessage { about: "test", content, priority, topic: "", valid_until: None };
-    fixture.transact(|tx| enqueue(tx, Some(realm), &new, random)).map(|id| (realm.to_string(), id))
+    fixture.transact(|tx| super::enqueue(tx, Some(realm), &new, random)).map(|id| (realm.to_string(), id))
 }
 
 /// Stores copies of a message, numbered by `numbers`, without their content.
@@ -92,9 +97,15 @@ fn messages_in_doubt_hold_back_no_job() {
     let (fixture, sender) = (TestRealm::new(), SenderProcess { node: 1, process: 1 });
     let first = enqueue(&fixture, &vo(), &email(), Priority::Bulk).unwrap();
     fixture.transact(|tx| claim(tx, &first, &sender)).unwrap();
-    fixture.store.run(|tx| record_outcome(tx, &first, &sender, true, &DeliveryOutcome::Unknown("no response".into()))).unwrap();
+    fixture
+        .store
+        .run(|tx| record_outcome(tx, &first, &sender, true, &DeliveryOutcome::Unknown("no response".into())))
+        .unwrap();
     store_copies(&fixture, &first, 1..2_500);
-    assert_eq!(fixture.store.with_view(count_by_kind).unwrap()[&MessageKind::Mail], OutboxCounts { waiting: 0, in_doubt: 2_500 });
+    assert_eq!(
+        fixture.store.with_view(count_by_kind).unwrap()[&MessageKind::Mail],
+        OutboxCounts { waiting: 0, in_doubt: 2_500 }
+    );
     update_limits(&fixture);
     assert!(has_room(&fixture, &vo(), Priority::Bulk));
 }

@@ -7,7 +7,7 @@ use raft_store_core::{AbortError, Read, SealedValue, Tx};
 use url::Url;
 
 use super::enqueue::{MAX_CONTENT_BYTES, OutboxError};
-use super::record::{MessageContents, MessageKind, MessageKey, SealedContent};
+use super::record::{MessageContents, MessageKey, MessageKind, SealedContent};
 use crate::text;
 use crate::user::validation::is_email;
 

@@ -7,8 +7,8 @@ use raft_store_core::{AbortError, Read, View};
 use super::attempt::{SenderProcess, is_interrupted};
 use super::queue::{self, MessagesByQueue, Queue};
 use super::record::{
-    MessageKind, MessageKey, MessagesByDueTime, MessageState, StoredMessage, UnsettledByState, UnsettledMessages, WaitingMessages,
-    is_available,
+    MessageKey, MessageKind, MessageState, MessagesByDueTime, StoredMessage, UnsettledByState, UnsettledMessages,
+    WaitingMessages, is_available,
 };
 use crate::ids::MessageId;
 

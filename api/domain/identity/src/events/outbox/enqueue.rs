@@ -6,8 +6,8 @@ use super::attempt::finish;
 use super::budget::{QueueLimits, is_rejecting};
 use super::content::MessageContent;
 use super::queue::Queue;
-use super::record::{RETRY_PERIOD, OutboxMessage, MessageByTopic, MessageKey, Outbox, Priority, MessageState};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use super::record::{MessageByTopic, MessageKey, MessageState, Outbox, OutboxMessage, Priority, RETRY_PERIOD};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{MessageId, RealmId};
 use crate::{TxResult, reject};
 
@@ -58,7 +58,9 @@ impl ClassifiedError for OutboxError {
         match self {
             Self::Full => (ErrorClass::Conflict, "outbox-full"),
             Self::UpgradeNotFinalised => (ErrorClass::Conflict, "not-yet"),
-            Self::TooLarge | Self::InvalidEmailAddress | Self::InvalidUrl | Self::InvalidSubject => (ErrorClass::Invalid, "invalid-message"),
+            Self::TooLarge | Self::InvalidEmailAddress | Self::InvalidUrl | Self::InvalidSubject => {
+                (ErrorClass::Invalid, "invalid-message")
+            }
         }
     }
 }

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use raft_store_core::{AbortError, Read, View};
 
 use super::content::{self, MessageContent};
-use super::record::{MessageKind, OutboxMessage, MessageKey, Outbox, MessageState, StoredMessage, is_available};
+use super::record::{MessageKey, MessageKind, MessageState, Outbox, OutboxMessage, StoredMessage, is_available};
 use super::shared_limit;
 use crate::access::Caller;
 use crate::ids::MessageId;
@@ -39,7 +39,8 @@ pub fn list(
     if !is_available(view) {
         return Ok(found);
     }
-    let is_match = |row: &OutboxMessage| row.kind == u32::from(kind.stored()) && states.iter().any(|state| row.has_state(*state));
+    let is_match =
+        |row: &OutboxMessage| row.kind == u32::from(kind.stored()) && states.iter().any(|state| row.has_state(*state));
     let mut after: Option<MessageKey> = None;
     loop {
         let batch = view.scan::<Outbox>(&(), after.as_ref(), BATCH_SIZE)?;

@@ -18,10 +18,10 @@
 mod attempt;
 mod budget;
 mod content;
-mod operator_actions;
 mod due;
-mod list;
 mod enqueue;
+mod list;
+mod operator_actions;
 mod queue;
 mod record;
 mod shared_limit;
@@ -31,18 +31,19 @@ mod budget_test;
 #[cfg(test)]
 mod tests;
 
-pub use attempt::{NotDueError, DeliveryOutcome, SenderProcess, claim, record_outcome, give_up, resolve_interrupted};
+pub use attempt::{DeliveryOutcome, NotDueError, SenderProcess, claim, give_up, record_outcome, resolve_interrupted};
 pub use budget::{
-    LimitChange, MAX_WAITING, QueueLimit, QueueLimits, apply_limit_change, has_room_for_email, compute_limit_changes, is_rejecting,
+    LimitChange, MAX_WAITING, QueueLimit, QueueLimits, apply_limit_change, compute_limit_changes, has_room_for_email,
+    is_rejecting,
 };
-pub use content::{MessageContent, LogoutContent, EmailContent, WebhookContent};
-pub use operator_actions::{MessageActionError, discard, retry, enqueue_test_message};
-pub use due::{OutboxCounts, DueMessages, count_by_kind, list_interrupted, is_email_stuck, list_due};
-pub use list::{OutboxEntryView, find_key, list, load_entry};
+pub use content::{EmailContent, LogoutContent, MessageContent, WebhookContent};
+pub use due::{DueMessages, OutboxCounts, count_by_kind, is_email_stuck, list_due, list_interrupted};
 pub use enqueue::{MAX_CONTENT_BYTES, NewMessage, OutboxError, enqueue};
+pub use list::{OutboxEntryView, find_key, list, load_entry};
+pub use operator_actions::{MessageActionError, discard, enqueue_test_message, retry};
 pub use queue::{MessagesByQueue, Queue};
 pub use record::{
-    MessageContents, RETENTION, MessageKind, RETRY_PERIOD, OutboxMessage, MessageByTopic, MessageKey, MessagesByDueTime, Outbox, Priority, MessageState,
-    UnsettledByState, UnsettledMessages, WaitingMessages,
+    MessageByTopic, MessageContents, MessageKey, MessageKind, MessageState, MessagesByDueTime, Outbox, OutboxMessage,
+    Priority, RETENTION, RETRY_PERIOD, UnsettledByState, UnsettledMessages, WaitingMessages,
 };
 pub use shared_limit::renew_shared_limit;

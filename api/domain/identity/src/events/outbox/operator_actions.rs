@@ -6,9 +6,11 @@ use serde_json::json;
 use super::attempt::{finish, write_row};
 use super::content::MessageContent;
 use super::enqueue::{NewMessage, OutboxError, deadline_ms, enqueue};
-use super::record::{MessageContents, MessageByTopic, MessageKey, Outbox, Priority, SealedContent, MessageState, StoredMessage};
+use super::record::{
+    MessageByTopic, MessageContents, MessageKey, MessageState, Outbox, Priority, SealedContent, StoredMessage,
+};
 use crate::access::Caller;
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::MessageId;
 use crate::{TxResult, event, reject};
 
@@ -40,7 +42,12 @@ impl ClassifiedError for MessageActionError {
 ///
 /// # Errors
 /// Inner: see [`OutboxError`]; nothing is written then.
-pub fn enqueue_test_message(tx: &mut Tx<'_>, content: &MessageContent, random: [u8; 10], caller: &Caller) -> TxResult<MessageId, OutboxError> {
+pub fn enqueue_test_message(
+    tx: &mut Tx<'_>,
+    content: &MessageContent,
+    random: [u8; 10],
+    caller: &Caller,
+) -> TxResult<MessageId, OutboxError> {
     caller.require_operator()?;
     let new = NewMessage { about: "test", content, priority: Priority::Urgent, topic: "", valid_until: None };
     let id = match enqueue(tx, None, &new, random)?.into_inner() {
@@ -98,7 +105,11 @@ pub fn discard(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(
 }
 
 /// Loads a message that an operator can retry or discard.
-fn load_actionable(tx: &Tx<'_>, key: &MessageKey, caller: &Caller) -> Result<Result<StoredMessage, MessageActionError>, AbortError> {
+fn load_actionable(
+    tx: &Tx<'_>,
+    key: &MessageKey,
+    caller: &Caller,
+) -> Result<Result<StoredMessage, MessageActionError>, AbortError> {
     caller.require_operator()?;
     let Some(stored) = tx.get::<Outbox>(key)? else { return Ok(Err(MessageActionError::NotFound)) };
     let state = stored.row.state()?;

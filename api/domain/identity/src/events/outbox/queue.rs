@@ -2,9 +2,9 @@
 //! attempts from another.
 
 use raft_store_core::backfill::{self, IndexBackfill};
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read as _, View};
+use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read as _, View};
 
-use super::record::{MessageKind, OutboxMessage, MessageKey, Outbox, MessageState, StoredMessage};
+use super::record::{MessageKey, MessageKind, MessageState, Outbox, OutboxMessage, StoredMessage};
 use crate::ids::{MessageId, RealmId};
 use crate::tables;
 
@@ -67,13 +67,18 @@ impl Index for MessagesByQueue {
 }
 
 fn rank(row: &OutboxMessage) -> Option<u8> {
-    if row.has_state(MessageState::Waiting) { Some(row.priority().stored()) } else { row.has_state(MessageState::InDoubt).then_some(IN_DOUBT_RANK) }
+    if row.has_state(MessageState::Waiting) {
+        Some(row.priority().stored())
+    } else {
+        row.has_state(MessageState::InDoubt).then_some(IN_DOUBT_RANK)
+    }
 }
 
 /// Whether [`MessagesByQueue`] can be read. After an upgrade from 0.3, that requires the upgrade to be finalised and
 /// the index to be filled.
 pub(super) fn is_indexed(view: &View<'_>) -> Result<bool, AbortError> {
-    Ok(view.level() >= MessagesByQueue::SINCE && backfill::is_complete(view, &IndexBackfill::for_index::<MessagesByQueue>())?)
+    Ok(view.level() >= MessagesByQueue::SINCE
+        && backfill::is_complete(view, &IndexBackfill::for_index::<MessagesByQueue>())?)
 }
 
 /// Returns the first message of each rank of each queue. Reads one message for each, however many are waiting behind

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use raft_store_core::{
-    AbortError, Index, IndexId, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath, Timestamp, UniqueIndex,
+    AbortError, ClusterLevel, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId,
+    Timestamp, UniqueIndex,
 };
 
 use super::queue::MessagesByQueue;

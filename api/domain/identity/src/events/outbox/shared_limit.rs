@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, Read, Table as _, Tx, TxDecision};
 
 use super::budget::{MAX_WAITING, QueueLimits};
 use super::due::OutboxCounts;
-use super::record::{MessageKind, OutboxMessage, MessageKey, Outbox, is_available};
+use super::record::{MessageKey, MessageKind, Outbox, OutboxMessage, is_available};
 use crate::ids::MessageId;
 
 /// Time for which the limit applies. The leader renews it for as long as the outbox is full.
@@ -26,7 +26,10 @@ pub(super) fn is_reached(read: &impl Read) -> Result<bool, AbortError> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn renew_shared_limit(tx: &mut Tx<'_>, counts: &BTreeMap<MessageKind, OutboxCounts>) -> Result<TxDecision<bool>, AbortError> {
+pub fn renew_shared_limit(
+    tx: &mut Tx<'_>,
+    counts: &BTreeMap<MessageKind, OutboxCounts>,
+) -> Result<TxDecision<bool>, AbortError> {
     let emails = counts.get(&MessageKind::Mail).map_or(0, |emails| emails.waiting + emails.in_doubt);
     if emails < MAX_WAITING || tx.level() >= QueueLimits::SINCE {
         return Ok(TxDecision::NoWrite(false));

@@ -2,7 +2,7 @@
 
 use prost::Message as _;
 use raft_store_core::apply::ApplyPosition;
-use raft_store_core::{Batch, PermissionDenial, Kv as _, ClusterLevel, StoreError, Timestamp};
+use raft_store_core::{Batch, ClusterLevel, Kv as _, PermissionDenial, StoreError, Timestamp};
 
 use super::*;
 use crate::access::Caller;
@@ -17,7 +17,12 @@ const OTHER: SenderProcess = SenderProcess { node: 2, process: 7 };
 const LINK: &str = "https://vo.example.org/link/s3cret";
 
 fn email_to(to: &str) -> MessageContent {
-    MessageContent::Email(EmailContent { to: to.into(), subject: "Hello".into(), text: LINK.into(), html: String::new() })
+    MessageContent::Email(EmailContent {
+        to: to.into(),
+        subject: "Hello".into(),
+        text: LINK.into(),
+        html: String::new(),
+    })
 }
 
 fn webhook_to(url: &str) -> MessageContent {
@@ -58,15 +63,22 @@ fn a_message_is_sent_once_and_its_content_is_deleted() {
     let fixture = TestRealm::new();
     let content = email_to("ann@example.org");
     let key = enqueue_message(&fixture, &content, "").unwrap();
-    assert_eq!((due_keys(&fixture), state_and_content(&fixture, &key)), (vec![key.clone()], (MessageState::Waiting, Some(content))));
+    assert_eq!(
+        (due_keys(&fixture), state_and_content(&fixture, &key)),
+        (vec![key.clone()], (MessageState::Waiting, Some(content)))
+    );
     assert!(!fixture.state_contains(b"s3cret"), "it is sealed");
     assert!(try_claim(&fixture, &key, &FIRST) && !try_claim(&fixture, &key, &OTHER));
-    assert!(fixture.has_conflict(|tx| record_outcome(tx, &key, &FIRST, true, &DeliveryOutcome::Sent("a".into())), |tx| resolve_late(tx, &key)));
+    assert!(fixture.has_conflict(
+        |tx| record_outcome(tx, &key, &FIRST, true, &DeliveryOutcome::Sent("a".into())),
+        |tx| resolve_late(tx, &key)
+    ));
     finish_attempt(&fixture, &key, &OTHER, &DeliveryOutcome::Deferred("not its attempt".into()));
     assert_eq!((due_keys(&fixture), state(&fixture, &key)), (vec![], MessageState::UnderWay));
     finish_attempt(&fixture, &key, &FIRST, &DeliveryOutcome::Sent("250 queued".into()));
     assert_eq!(state_and_content(&fixture, &key), (MessageState::Sent, None));
-    let listed = fixture.store.with_view(|view| list(view, MessageKind::Mail, &[MessageState::Sent], 9, &root())).unwrap();
+    let listed =
+        fixture.store.with_view(|view| list(view, MessageKind::Mail, &[MessageState::Sent], 9, &root())).unwrap();
     assert_eq!((listed[0].row.answer.as_str(), listed[0].row.attempts), ("250 queued", 1));
     fixture.advance_seconds(RETENTION.as_secs());
     assert!(fixture.store.with_view(|view| load_entry(view, &key, &root())).unwrap().is_none());
@@ -103,7 +115,11 @@ fn after_a_crash_webhooks_are_resent_and_emails_are_held() {
     fixture.advance_seconds(30);
     assert_eq!(found(restarted), [webhook], "it is silent for longer than an attempt may take");
     fixture.advance_seconds(400 * 86_400);
-    assert_eq!(state_and_content(&fixture, &email), (MessageState::InDoubt, Some(self::email_to("ann@example.org"))), "until somebody decides");
+    assert_eq!(
+        state_and_content(&fixture, &email),
+        (MessageState::InDoubt, Some(self::email_to("ann@example.org"))),
+        "until somebody decides"
+    );
 }
 
 #[test]
@@ -162,7 +178,8 @@ fn the_backoff_grows_until_the_message_fails() {
 #[test]
 fn only_the_newest_message_of_a_topic_is_sent() {
     let fixture = TestRealm::new();
-    let [one, two] = ["1", "2"].map(|day| enqueue_message(&fixture, &email_to(&format!("{day}@example.org")), "reminder").unwrap());
+    let [one, two] =
+        ["1", "2"].map(|day| enqueue_message(&fixture, &email_to(&format!("{day}@example.org")), "reminder").unwrap());
     assert_eq!((state(&fixture, &one), due_keys(&fixture)), (MessageState::Replaced, vec![two.clone()]));
     assert!(try_claim(&fixture, &two, &FIRST));
     let three = enqueue_message(&fixture, &email_to("3@example.org"), "reminder").unwrap();
@@ -176,8 +193,8 @@ fn a_destination_with_a_backlog_hides_no_other() {
     for number in 0..40 {
         enqueue_message(&fixture, &webhook_to(&format!("https://a.example.org/{number}")), "").unwrap();
     }
-    let [other, email] =
-        [webhook_to("https://b.example.org/"), email_to("ann@example.org")].map(|one| enqueue_message(&fixture, &one, "").unwrap());
+    let [other, email] = [webhook_to("https://b.example.org/"), email_to("ann@example.org")]
+        .map(|one| enqueue_message(&fixture, &one, "").unwrap());
     let turns = due_keys(&fixture);
     assert!(turns.contains(&other) && turns.contains(&email) && turns.len() < 40, "{turns:?}");
 }
@@ -190,7 +207,8 @@ fn stuck_emails_are_detected() {
     fixture.advance_seconds(3_600);
     assert!(!is_stuck(), "one receiver of webhooks may be gone for good");
     let key = enqueue_message(&fixture, &email_to("ann@example.org"), "").unwrap();
-    let later = |outcome: DeliveryOutcome| fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, false, &outcome)).unwrap();
+    let later =
+        |outcome: DeliveryOutcome| fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, false, &outcome)).unwrap();
     fixture.advance_seconds(299);
     later(DeliveryOutcome::Unreachable("no connection".into()));
     assert!(!is_stuck());
@@ -211,14 +229,21 @@ fn only_operators_can_act_on_messages() {
     assert_eq!(tried.unwrap_err(), StoreError::Denied(PermissionDenial::MissingPermission("operator")));
     assert!(fixture.store.with_view(|view| load_entry(view, &key, &stranger)).is_err());
     assert!(try_claim(&fixture, &key, &FIRST));
-    assert_eq!(fixture.transact(|tx| discard(tx, &key, &root())), Err(MessageActionError::WrongState(MessageState::UnderWay)));
+    assert_eq!(
+        fixture.transact(|tx| discard(tx, &key, &root())),
+        Err(MessageActionError::WrongState(MessageState::UnderWay))
+    );
     finish_attempt(&fixture, &key, &FIRST, &DeliveryOutcome::Unknown("no answer".into()));
     fixture.transact(|tx| retry(tx, &key, &root())).unwrap();
     assert_eq!(due_keys(&fixture), std::slice::from_ref(&key));
     fixture.transact(|tx| discard(tx, &key, &root())).unwrap();
     assert_eq!((state_and_content(&fixture, &key), due_keys(&fixture)), ((MessageState::Dropped, None), vec![]));
-    assert_eq!(fixture.transact(|tx| retry(tx, &key, &root())), Err(MessageActionError::WrongState(MessageState::Dropped)));
-    let reported: Vec<_> = fixture.events().into_iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
+    assert_eq!(
+        fixture.transact(|tx| retry(tx, &key, &root())),
+        Err(MessageActionError::WrongState(MessageState::Dropped))
+    );
+    let reported: Vec<_> =
+        fixture.events().into_iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
     assert_eq!(reported[reported.len() - 2..], ["message.retry", "message.drop"]);
     assert_eq!(fixture.store.with_view(|view| find_key(view, key.1)).unwrap(), Some(key));
     assert_eq!(fixture.store.with_view(|view| find_key(view, MessageId([0; 16]))).unwrap(), None);
@@ -258,7 +283,10 @@ fn messages_waiting_in_a_backup_are_in_doubt_after_a_restore() {
     assert!(try_claim(&fixture, &under_way, &FIRST));
     let restored = begin_restore(&fork_restore_point(&fixture), 1);
     assert!(!try_claim(&restored, &waits, &OTHER) && !try_claim(&restored, &webhook, &OTHER));
-    restored.store.run(|tx| record_outcome(tx, &tried, &OTHER, false, &DeliveryOutcome::Unreachable("no mail server".into()))).unwrap();
+    restored
+        .store
+        .run(|tx| record_outcome(tx, &tried, &OTHER, false, &DeliveryOutcome::Unreachable("no mail server".into())))
+        .unwrap();
     restored.advance_seconds(180);
     restored.store.run(|tx| resolve_interrupted(tx, &under_way, &OTHER)).unwrap();
     for key in [&waits, &tried, &webhook, &under_way] {

@@ -6,11 +6,13 @@
 //! marked as such. A crash loses the batch that was being counted, at most one interval, and shows as a run without a
 //! last batch.
 
-mod kind;
 mod counter;
+mod kind;
 mod write;
 
-pub use kind::RejectionKind;
 pub(crate) use counter::source_network;
-pub use counter::{RejectionBatch, MAX_CHAINS, MAX_ORIGINS, MAX_SUBJECT_CHARS, RejectionOrigin, RejectionCounter, ProcessRun};
+pub use counter::{
+    MAX_CHAINS, MAX_ORIGINS, MAX_SUBJECT_CHARS, ProcessRun, RejectionBatch, RejectionCounter, RejectionOrigin,
+};
+pub use kind::RejectionKind;
 pub use write::{RejectionBatches, write_batch};

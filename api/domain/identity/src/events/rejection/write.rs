@@ -6,7 +6,7 @@ use prost::Message;
 use raft_store_core::{AbortError, AuditChain, Read, Table, TableId, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::counter::{RejectionBatch, RejectionOrigin, ProcessRun};
+use super::counter::{ProcessRun, RejectionBatch, RejectionOrigin};
 use crate::access::Caller;
 use crate::ids::{RealmId, UserId};
 use crate::{erasure, event, tables};
@@ -38,7 +38,12 @@ impl Table for RejectionBatches {
 ///
 /// # Errors
 /// When storage fails; the caller should propagate the error.
-pub fn write_batch(tx: &mut Tx<'_>, run: &ProcessRun, chain: &AuditChain, batch: &RejectionBatch) -> Result<TxDecision<()>, AbortError> {
+pub fn write_batch(
+    tx: &mut Tx<'_>,
+    run: &ProcessRun,
+    chain: &AuditChain,
+    batch: &RejectionBatch,
+) -> Result<TxDecision<()>, AbortError> {
     let key = (chain.name().to_owned(), run.node);
     let last = tx.get::<RejectionBatches>(&key)?.map(|stored| stored.row);
     if last.is_some_and(|last| last.run == run.id && last.number >= batch.number) {
@@ -95,7 +100,7 @@ mod tests {
     use raft_store_core::Timestamp;
     use raft_store_core::memory::MemoryStore;
 
-    use super::super::{MAX_ORIGINS, RejectionKind, RejectionCounter};
+    use super::super::{MAX_ORIGINS, RejectionCounter, RejectionKind};
     use super::*;
     use crate::RealmId;
 

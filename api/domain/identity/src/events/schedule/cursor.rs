@@ -6,11 +6,11 @@ use raft_store_core::{AbortError, Read as _, StoredRecord, Table as _, Tx, TxDec
 
 use super::events;
 use super::record::{ScheduledEvent, ScheduledEvents, ScheduledEventsByTime, Transition};
-use crate::access::{WriteAccess, Caller};
+use crate::access::{Caller, WriteAccess};
 use crate::audit::AuditEventBody;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::subscription::SubscriptionsOfRealm;
 use crate::role::RoleHolder;
+use crate::subscription::SubscriptionsOfRealm;
 use crate::{group, user};
 
 /// Maximum number of users, groups, audit events or scheduled events per transaction.
@@ -123,7 +123,8 @@ impl ScheduleCursor {
         }
         let is_behind =
             self.scan != InitialScan::Complete || self.position != Some(view.audit_head(realm.as_str())?.count);
-        Ok((is_behind && view.count_bound::<SubscriptionsOfRealm>(realm)? != 0) || !list_due(view, realm, 1)?.is_empty())
+        Ok((is_behind && view.count_bound::<SubscriptionsOfRealm>(realm)? != 0)
+            || !list_due(view, realm, 1)?.is_empty())
     }
 
     /// Returns the next users and groups whose times may have changed, and the cursor after them.
@@ -135,7 +136,9 @@ impl ScheduleCursor {
         };
         for event in view.audit_events(chain, position + 1, BATCH_SIZE)? {
             self.position = Some(event.number);
-            let Ok(AuditEventBody { what, object, changes, .. }) = serde_json::from_slice(&event.body) else { continue };
+            let Ok(AuditEventBody { what, object, changes, .. }) = serde_json::from_slice(&event.body) else {
+                continue;
+            };
             let user =
                 if what.starts_with("user.") { Some(&*object) } else { changes.get("user").and_then(|id| id.as_str()) };
             holders.extend(user.and_then(|id| UserId::parse(id).ok()).map(RoleHolder::User));

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::record::{ScheduledEvent, ScheduledEvents, Transition};
 use crate::access::WriteAccess;
-use crate::app_role::{RoleAssignments, CatalogueCache, RoleName, effective};
+use crate::app_role::{CatalogueCache, RoleAssignments, RoleName, effective};
 use crate::group::Memberships;
 use crate::ids::RealmId;
 use crate::role::{self, RoleGrants, RoleHolder, RolesOfHolder};
@@ -56,7 +56,8 @@ pub(super) fn has_happened(read: &impl Read, event: &StoredRecord<ScheduledEvent
         return Ok(false);
     }
     let has_group = |id| holder_exists(read, realm, RoleHolder::Group(id));
-    let has_role = |role: &RoleName| CatalogueCache::new(read, realm).find_live_role(role, born).map(|role| role.is_some());
+    let has_role =
+        |role: &RoleName| CatalogueCache::new(read, realm).find_live_role(role, born).map(|role| role.is_some());
     let membership = |user, group| read.get::<Memberships>(&(realm.clone(), user, group));
     let assignment = |role: &RoleName| read.get::<RoleAssignments>(&(realm.clone(), *holder, role.clone()));
     Ok(match (transition, *holder) {
@@ -84,9 +85,14 @@ pub(super) fn has_happened(read: &impl Read, event: &StoredRecord<ScheduledEvent
 }
 
 /// Writes the audit event of a transition.
-pub(super) fn record_transition(tx: &mut Tx<'_>, access: &WriteAccess<'_>, event: &StoredRecord<ScheduledEvents>) -> Result<(), AbortError> {
+pub(super) fn record_transition(
+    tx: &mut Tx<'_>,
+    access: &WriteAccess<'_>,
+    event: &StoredRecord<ScheduledEvents>,
+) -> Result<(), AbortError> {
     let ((_, holder, transition), due_ms) = (&event.key, event.row.due_ms);
-    let by_holder = |user_event, group_event| if matches!(holder, RoleHolder::User(_)) { user_event } else { group_event };
+    let by_holder =
+        |user_event, group_event| if matches!(holder, RoleHolder::User(_)) { user_event } else { group_event };
     let id = holder.to_string();
     let (name, object, details) = match transition {
         Transition::AccountEnd => ("user.expire", id, json!({ "ends_ms": due_ms })),

@@ -2,11 +2,13 @@
 
 use std::fmt;
 
-use raft_store_core::{AbortError, Index, IndexId, Key, KeyReader, KeyWriter, ClusterLevel, Read as _, Table, TableId, Tx};
+use raft_store_core::{
+    AbortError, ClusterLevel, Index, IndexId, Key, KeyReader, KeyWriter, Read as _, Table, TableId, Tx,
+};
 
 use crate::app_role::RoleName;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::{RoleHolder, Role};
+use crate::role::{Role, RoleHolder};
 use crate::tables;
 
 /// A change of access that takes effect at a scheduled time.

@@ -71,7 +71,11 @@ impl ClientTokenCounter {
 ///
 /// # Errors
 /// When storage fails.
-pub fn write_client_counts(tx: &mut Tx<'_>, day: u32, counts: &[ClientTokenCount]) -> Result<TxDecision<()>, AbortError> {
+pub fn write_client_counts(
+    tx: &mut Tx<'_>,
+    day: u32,
+    counts: &[ClientTokenCount],
+) -> Result<TxDecision<()>, AbortError> {
     if counts.is_empty() || tx.level() < ClientStats::SINCE {
         return Ok(TxDecision::NoWrite(()));
     }

@@ -6,13 +6,13 @@
 
 mod by_client;
 mod counter;
-mod usage;
 mod record;
+mod usage;
 
-pub use by_client::{ClientTokenCounter, ClientTokenCount, ClientStatsRecord, ClientStats, write_client_counts};
-pub use counter::{UsageCounts, UsageCounter};
+pub use by_client::{ClientStats, ClientStatsRecord, ClientTokenCount, ClientTokenCounter, write_client_counts};
+pub use counter::{UsageCounter, UsageCounts};
+pub use record::{DailyStats, DailyStatsRecord, flush_delay, write_counts};
 pub use usage::{DailySeries, UsageStats, load_usage};
-pub use record::{DailyStatsRecord, DailyStats, flush_delay, write_counts};
 
 use raft_store_core::Timestamp;
 

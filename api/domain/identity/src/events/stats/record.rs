@@ -70,7 +70,12 @@ pub fn flush_delay(now: Timestamp) -> Duration {
 ///
 /// # Errors
 /// When storage fails.
-pub fn write_counts(tx: &mut Tx<'_>, node: u64, day: u32, counts: &[(RealmId, UsageCounts)]) -> Result<TxDecision<()>, AbortError> {
+pub fn write_counts(
+    tx: &mut Tx<'_>,
+    node: u64,
+    day: u32,
+    counts: &[(RealmId, UsageCounts)],
+) -> Result<TxDecision<()>, AbortError> {
     if counts.is_empty() || tx.level() < DailyStats::SINCE {
         return Ok(TxDecision::NoWrite(()));
     }
@@ -81,7 +86,8 @@ pub fn write_counts(tx: &mut Tx<'_>, node: u64, day: u32, counts: &[(RealmId, Us
         total.merge(more);
         let UsageCounts { sign_ins, users, tokens } = total;
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<DailyStats>(key, DailyStatsRecord { sign_ins, users: users.to_vec(), tokens, kept_until_ms })?;
+        let _ =
+            tx.put::<DailyStats>(key, DailyStatsRecord { sign_ins, users: users.to_vec(), tokens, kept_until_ms })?;
     }
     Ok(TxDecision::Commit(()))
 }

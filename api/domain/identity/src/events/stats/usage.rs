@@ -38,7 +38,8 @@ pub struct UsageStats {
 /// # Errors
 /// When storage fails, or the caller's credential is no longer valid.
 pub fn load_usage(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<UsageStats, AbortError> {
-    let permissions = access::check_permissions(view, realm, caller, &[Permission::ReadUsers, Permission::ReadClients])?;
+    let permissions =
+        access::check_permissions(view, realm, caller, &[Permission::ReadUsers, Permission::ReadClients])?;
     let (can_read_users, can_read_clients) = (permissions.first() == Some(&true), permissions.get(1) == Some(&true));
     let today = day_number(view.now());
     let first = today.saturating_sub(u32::try_from(2 * WINDOW_DAYS).unwrap_or_default());
@@ -59,9 +60,11 @@ pub fn load_usage(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<U
         previous_total: has_previous_window.then(|| window_total(previous)),
     };
     Ok(UsageStats {
-        sign_ins: can_read_users.then(|| series(|counts| counts.sign_ins, |all| all.iter().map(|counts| counts.sign_ins).sum())),
+        sign_ins: can_read_users
+            .then(|| series(|counts| counts.sign_ins, |all| all.iter().map(|counts| counts.sign_ins).sum())),
         users: can_read_users.then(|| series(|counts| counts.users.iter().sum(), count_distinct_users)),
-        tokens: can_read_clients.then(|| series(|counts| counts.tokens, |all| all.iter().map(|counts| counts.tokens).sum())),
+        tokens: can_read_clients
+            .then(|| series(|counts| counts.tokens, |all| all.iter().map(|counts| counts.tokens).sum())),
     })
 }
 

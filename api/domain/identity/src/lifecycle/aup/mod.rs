@@ -19,12 +19,12 @@ mod tests;
 
 use raft_store_core::{AbortError, Read, Table as _};
 
-pub use patch::{SignatureRenewal, InvalidAupError, AupPatch};
-pub use record::{ReminderProgress, AupReminders, AupDocument, AupDocuments};
-pub use set::{AupError, plan, remove, set, import};
+pub use patch::{AupPatch, InvalidAupError, SignatureRenewal};
+pub use record::{AupDocument, AupDocuments, AupReminders, ReminderProgress};
+pub use set::{AupError, import, plan, remove, set};
 pub(crate) use sign::accept;
 pub use sign::{SignAupError, require_new_signature, sign, sign_at_registration, sign_on_behalf};
-pub use terms::{DEFAULT_GRACE_MS, AupTerms};
+pub use terms::{AupTerms, DEFAULT_GRACE_MS};
 
 use crate::ids::RealmId;
 use crate::realm;

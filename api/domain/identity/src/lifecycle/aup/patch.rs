@@ -4,7 +4,7 @@ use raft_store_core::Timestamp;
 
 use super::AcceptableUsePolicy;
 use super::record::AupDocument;
-use super::terms::{DEFAULT_GRACE_MS, AupTerms};
+use super::terms::{AupTerms, DEFAULT_GRACE_MS};
 use crate::text;
 use crate::user::is_web_url;
 
@@ -76,7 +76,11 @@ pub enum InvalidAupError {
 
 impl AupPatch {
     /// Returns the AUP with this change applied.
-    pub(super) fn apply(&self, before: Option<&AcceptableUsePolicy>, now: Timestamp) -> Result<AcceptableUsePolicy, InvalidAupError> {
+    pub(super) fn apply(
+        &self,
+        before: Option<&AcceptableUsePolicy>,
+        now: Timestamp,
+    ) -> Result<AcceptableUsePolicy, InvalidAupError> {
         let old = before.map(|before| before.row.clone()).unwrap_or_default();
         let old_days = before.map_or(0, |before| before.terms.validity_days);
         let days = self.validity_days.unwrap_or(old_days);
@@ -109,9 +113,12 @@ impl AupPatch {
                 let until_ms = terms.grace_until_ms.max(now.plus_ms(DEFAULT_GRACE_MS).0);
                 AupTerms { since_ms: terms.since_ms, grace_until_ms: until_ms, void_before_ms, validity_days: days }
             }
-            (until, _) => {
-                AupTerms { since_ms: now.0, grace_until_ms: until.unwrap_or(now.0), void_before_ms, validity_days: days }
-            }
+            (until, _) => AupTerms {
+                since_ms: now.0,
+                grace_until_ms: until.unwrap_or(now.0),
+                void_before_ms,
+                validity_days: days,
+            },
         };
         Ok(AcceptableUsePolicy { row, terms })
     }
@@ -131,7 +138,8 @@ fn validate(mut row: AupDocument, days: u32) -> Result<AupDocument, InvalidAupEr
     if !row.url.is_empty() && !is_web_url(&row.url) {
         return Err(InvalidAupError::BadUrl);
     }
-    if row.text.len() > MAX_TEXT_BYTES || row.text.lines().any(|line| text::validate(line, 0, MAX_TEXT_BYTES).is_err()) {
+    if row.text.len() > MAX_TEXT_BYTES || row.text.lines().any(|line| text::validate(line, 0, MAX_TEXT_BYTES).is_err())
+    {
         return Err(InvalidAupError::BadText);
     }
     if text::validate(&row.description, 0, MAX_DESCRIPTION_CHARS).is_err() {

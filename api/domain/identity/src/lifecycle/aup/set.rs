@@ -3,12 +3,12 @@
 use raft_store_core::{AbortError, Read, Table as _, Tx, TxDecision};
 use serde_json::json;
 
-use super::patch::{SignatureRenewal, InvalidAupError, AupPatch};
-use super::record::{AupReminders, AupDocuments};
+use super::patch::{AupPatch, InvalidAupError, SignatureRenewal};
+use super::record::{AupDocuments, AupReminders};
 use super::terms::AupTerms;
 use super::{AcceptableUsePolicy, get};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::realm::{self, Realm, Realms};
 use crate::{TxResult, reject};
@@ -20,7 +20,9 @@ pub enum AupError {
     #[error("this realm has no acceptable use policy")]
     NotFound,
     /// Nodes of the previous release would let every user continue without a signature.
-    #[error("an acceptable use policy can be set once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
+    #[error(
+        "an acceptable use policy can be set once the cluster's upgrade is finalised: run `woadctl upgrade finalise`"
+    )]
     UpgradeNotFinalised,
     /// The AUP is invalid.
     #[error(transparent)]
@@ -41,7 +43,11 @@ impl ClassifiedError for AupError {
 ///
 /// # Errors
 /// Inner: see [`AupError`]. Outer: when storage fails.
-pub fn plan(read: &impl Read, realm: &RealmId, patch: &AupPatch) -> Result<Result<AcceptableUsePolicy, AupError>, AbortError> {
+pub fn plan(
+    read: &impl Read,
+    realm: &RealmId,
+    patch: &AupPatch,
+) -> Result<Result<AcceptableUsePolicy, AupError>, AbortError> {
     if read.level() < AupDocuments::SINCE {
         return Ok(Err(AupError::UpgradeNotFinalised));
     }
@@ -53,7 +59,12 @@ pub fn plan(read: &impl Read, realm: &RealmId, patch: &AupPatch) -> Result<Resul
 ///
 /// # Errors
 /// Inner: see [`AupError`]; nothing is written then.
-pub fn set(tx: &mut Tx<'_>, realm: &RealmId, patch: &AupPatch, caller: &Caller) -> TxResult<AcceptableUsePolicy, AupError> {
+pub fn set(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    patch: &AupPatch,
+    caller: &Caller,
+) -> TxResult<AcceptableUsePolicy, AupError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let before = get(tx, realm)?;
     let rules = match plan(tx, realm, patch)? {

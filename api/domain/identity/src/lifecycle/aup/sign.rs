@@ -4,8 +4,8 @@ use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::{SIGNATURE_REQUESTED, get};
-use crate::access::{self, WriteAccess, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::access::{self, Caller, Permission, WriteAccess};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::realm::Realms;
 use crate::user::{self, User, Users};
@@ -132,12 +132,21 @@ pub fn require_new_signature(
 ///
 /// # Errors
 /// When storage fails.
-pub fn sign_at_registration(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, user: UserId, sent_ms: u64) -> Result<(), AbortError> {
+pub fn sign_at_registration(
+    tx: &mut Tx<'_>,
+    realm: &StoredRecord<Realms>,
+    user: UserId,
+    sent_ms: u64,
+) -> Result<(), AbortError> {
     let Some(user) = user::get(tx, &realm.key, user)?.filter(|_| realm.row.rules.is_some()) else { return Ok(()) };
     write_signature(tx, user, sent_ms.max(SIGNATURE_REQUESTED + 1)).map(drop)
 }
 
-fn write_signature(tx: &mut Tx<'_>, user: StoredRecord<Users>, signed_ms: u64) -> Result<StoredRecord<Users>, AbortError> {
+fn write_signature(
+    tx: &mut Tx<'_>,
+    user: StoredRecord<Users>,
+    signed_ms: u64,
+) -> Result<StoredRecord<Users>, AbortError> {
     let row = User { aup_signed_ms: signed_ms, modified_ms: tx.now().0, ..user.row };
     // No name or identity changes, so no unique index can conflict.
     tx.put::<Users>(user.key.clone(), row.clone())?.map_err(|_| AbortError::corrupt("user index"))?;

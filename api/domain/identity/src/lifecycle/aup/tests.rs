@@ -2,7 +2,7 @@
 
 use prost::Message as _;
 use raft_store_core::apply::ApplyPosition;
-use raft_store_core::{Batch, Kv as _, ClusterLevel, Timestamp};
+use raft_store_core::{Batch, ClusterLevel, Kv as _, Timestamp};
 
 use super::*;
 use crate::access::Caller;
@@ -12,7 +12,7 @@ use crate::ids::UserId;
 use crate::opaque::TokenHash;
 use crate::pending::{self, SignAupStepError};
 use crate::session::SessionParams;
-use crate::signin::testing::{complete_attempt, caller_from, correct_password_hash, begin_attempt};
+use crate::signin::testing::{begin_attempt, caller_from, complete_attempt, correct_password_hash};
 use crate::signin::{NewSession, SignInProgress};
 use crate::testing::{START, TestRealm, root, vo};
 use crate::user::{Provenance, UserPatch};
@@ -157,7 +157,10 @@ fn invalid_aup_is_rejected() {
         (AupPatch { reminder_days: Some(vec![1]), ..base() }, InvalidAupError::RemindersWithoutExpiry),
         (AupPatch { validity_days: Some(10), reminder_days: Some(vec![10]), ..base() }, InvalidAupError::BadReminders),
         (AupPatch { validity_days: Some(10), reminder_days: Some(vec![0]), ..base() }, InvalidAupError::BadReminders),
-        (AupPatch { validity_days: Some(10), reminder_days: Some(vec![2, 2]), ..base() }, InvalidAupError::BadReminders),
+        (
+            AupPatch { validity_days: Some(10), reminder_days: Some(vec![2, 2]), ..base() },
+            InvalidAupError::BadReminders,
+        ),
         (patch(SignatureRenewal::By(START.0)), InvalidAupError::DeadlinePassed),
     ] {
         assert_eq!(set_aup(&fixture, &patch), Err(error.into()), "{patch:?}");
@@ -172,7 +175,8 @@ fn invalid_aup_is_rejected() {
 fn administrator_can_sign_for_a_user_or_require_a_new_signature() {
     let flow = FlowFixture::new();
     let fixture = &flow.fixture;
-    let for_anna = |at: Option<u64>| fixture.transact(|tx| sign_on_behalf(tx, &vo(), ANNA, at, &root())).map(|anna| anna.row);
+    let for_anna =
+        |at: Option<u64>| fixture.transact(|tx| sign_on_behalf(tx, &vo(), ANNA, at, &root())).map(|anna| anna.row);
     assert_eq!(for_anna(None).unwrap_err(), SignAupError::AupNotFound);
     set_aup(fixture, &patch(SignatureRenewal::IfChanged)).unwrap();
     assert_eq!(for_anna(Some(START.0 + DAY_MS)).unwrap_err(), SignAupError::TimestampInFuture);
@@ -183,7 +187,8 @@ fn administrator_can_sign_for_a_user_or_require_a_new_signature() {
     // A new signature can also be required before the deadline for all users.
     let updated = fixture.transact(|tx| require_new_signature(tx, &vo(), ANNA, &root())).unwrap();
     assert_eq!((signed_ms(&updated.row), is_blocked(fixture, ANNA), is_blocked(fixture, BEN)), (None, true, false));
-    let anna = fixture.store.with_view(|view| Ok(Caller::session(&flow.load_session(view).unwrap(), None, "r"))).unwrap();
+    let anna =
+        fixture.store.with_view(|view| Ok(Caller::session(&flow.load_session(view).unwrap(), None, "r"))).unwrap();
     for denied in [
         fixture.store.run(|tx| sign_on_behalf(tx, &vo(), ANNA, None, &anna)).is_err(),
         fixture.store.run(|tx| require_new_signature(tx, &vo(), BEN, &anna)).is_err(),
@@ -227,10 +232,18 @@ fn login_leads_to_the_aup_and_continues_after_signing() {
     assert_eq!(progress, SignInProgress::ActionRequired(access_blocker::AccessBlocker::RulesUnsigned));
 
     let next = TokenHash::digest(b"next");
-    let accept = |shown| fixture.transact(|tx| pending::sign_aup(tx, &vo(), &token, shown, next, &caller_from("198.51.100.1")));
-    assert_eq!(accept(aup.terms.since_ms - 1), Err(SignAupStepError::SigningFailed(SignAupError::VersionChanged)), "another version");
+    let accept =
+        |shown| fixture.transact(|tx| pending::sign_aup(tx, &vo(), &token, shown, next, &caller_from("198.51.100.1")));
+    assert_eq!(
+        accept(aup.terms.since_ms - 1),
+        Err(SignAupStepError::SigningFailed(SignAupError::VersionChanged)),
+        "another version"
+    );
     accept(aup.terms.since_ms).unwrap();
-    assert!(matches!(accept(aup.terms.since_ms), Err(SignAupStepError::InvalidSignIn(_))), "each step has a token of its own");
+    assert!(
+        matches!(accept(aup.terms.since_ms), Err(SignAupStepError::InvalidSignIn(_))),
+        "each step has a token of its own"
+    );
     let seed = SessionParams { hash: TokenHash::digest(b"s"), amr: Vec::new(), ip: None, user_agent: String::new() };
     let new = NewSession { params: seed, previous_session: None, device: [0; 16], return_to: String::new() };
     let realm = fixture.realm();

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use raft_store_core::{AbortError, AuditChain, Read, StoredRecord, Table as _, Tx, View};
 use serde_json::Value;
 
+use super::fingerprint::{FingerprintHasher, UserFingerprint};
+use super::record::{ErasedUser, ErasedUsers};
 use super::start::build_record;
-use super::fingerprint::{UserFingerprint, FingerprintHasher};
-use super::record::{ErasedUsers, ErasedUser};
 use crate::access::Caller;
 use crate::event;
 use crate::ids::{RealmId, UserId};
@@ -30,7 +30,11 @@ pub struct RepeatedErasure {
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_erased_since(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<RepeatedErasure>, AbortError> {
+pub fn list_erased_since(
+    past: &View<'_>,
+    last: &View<'_>,
+    realm: &RealmId,
+) -> Result<Vec<RepeatedErasure>, AbortError> {
     if last.level() < ErasedUsers::SINCE {
         return Ok(Vec::new());
     }
@@ -79,7 +83,8 @@ pub fn erase_again(tx: &mut Tx<'_>, repeated: &RepeatedErasure) -> Result<(), Ab
     if tx.level() >= ErasedUsers::SINCE {
         let traces = match repeated.user_id {
             Some(id) => {
-                build_record(tx, realm, id, &account.as_ref().map(|account| account.row.clone()).unwrap_or_default())?.traces
+                build_record(tx, realm, id, &account.as_ref().map(|account| account.row.clone()).unwrap_or_default())?
+                    .traces
             }
             None => None,
         };

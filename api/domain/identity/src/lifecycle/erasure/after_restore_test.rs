@@ -4,7 +4,7 @@ use raft_store_core::{AuditChain, TxDecision};
 use serde_json::json;
 
 use super::status_test::try_import;
-use super::tests::{BERT, PSEUDONYM, MIRA, erase_completely, run_erasure_job, remaining_traces, traces, setup};
+use super::tests::{BERT, MIRA, PSEUDONYM, erase_completely, remaining_traces, run_erasure_job, setup, traces};
 use super::*;
 use crate::ids::UserId;
 use crate::restore::testing::{begin_restore, find_revocations as withdrawn, fork_restore_point};
@@ -18,7 +18,10 @@ use crate::{Caller, audit, event};
 /// Restores `point` as a new incarnation, and repeats the erasures found in `last`.
 fn restore_and_erase_again(point: &TestRealm, last: &TestRealm) -> TestRealm {
     let new = begin_restore(point, 1);
-    let erasures = point.store.with_view(|past| Ok(last.store.with_view(|last| list_erased_since(past, last, &vo())).unwrap())).unwrap();
+    let erasures = point
+        .store
+        .with_view(|past| Ok(last.store.with_view(|last| list_erased_since(past, last, &vo())).unwrap()))
+        .unwrap();
     assert_eq!(erasures.len(), 1);
     for erasure in &erasures {
         new.store.run(|tx| erase_again(tx, erasure).map(TxDecision::Commit)).unwrap();
@@ -83,6 +86,7 @@ fn a_restore_with_missing_events_does_not_count_erased_users_as_deleted() {
         fixture.store.run(|tx| audit::erase_event(tx, &AuditChain::Realm("vo".to_owned()), number, &root())).unwrap();
     }
     let found = withdrawn(&before, &fixture);
-    let deleted = found.iter().filter(|erasure| erasure.kind == RevocationKind::Deletion).map(|erasure| erasure.object.clone());
+    let deleted =
+        found.iter().filter(|erasure| erasure.kind == RevocationKind::Deletion).map(|erasure| erasure.object.clone());
     assert_eq!(deleted.collect::<Vec<_>>(), [RevocationTarget::User(BERT)]);
 }

@@ -4,9 +4,9 @@ use raft_store_core::{AbortError, AuditChain, Key as _, Read as _, StoredRecord,
 use serde_json::{Value, json};
 
 use super::identifiers::UserIdentifiers;
-use super::record::{ErasedUsers, ErasedUser, RemovalCount, UserTraces};
-use super::table_scanner::{ClearOutcome, DeletionRule};
+use super::record::{ErasedUser, ErasedUsers, RemovalCount, UserTraces};
 use super::scan::ErasureStep;
+use super::table_scanner::{ClearOutcome, DeletionRule};
 use super::{manager, sets};
 use crate::access::Caller;
 use crate::ids::{RealmId, UserId};
@@ -50,7 +50,9 @@ pub fn apply_step(
 ) -> Result<TxDecision<StepOutcome>, AbortError> {
     let erasure_key = (realm.clone(), *pseudonym);
     let Some(erased) = tx.get::<ErasedUsers>(&erasure_key)? else { return Ok(TxDecision::NoWrite(StepOutcome::Next)) };
-    let Some(identifiers) = UserIdentifiers::from_erasure(&erased)? else { return Ok(TxDecision::NoWrite(StepOutcome::Next)) };
+    let Some(identifiers) = UserIdentifiers::from_erasure(&erased)? else {
+        return Ok(TxDecision::NoWrite(StepOutcome::Next));
+    };
     let mut row = erased.row.clone();
     let mut outcome = StepOutcome::Next;
     match step {
@@ -58,13 +60,15 @@ pub fn apply_step(
             // Fails while that index is being filled after an upgrade, because it does not cover all refresh tokens
             // until then.
             tx.epoch::<ExchangedOfUser>(&(realm.clone(), identifiers.id, 0))?;
-            let purged = user::purge(tx, realm, identifiers.id, &mut |table, count| row.add_removed(table_name(table), count))?;
+            let purged =
+                user::purge(tx, realm, identifiers.id, &mut |table, count| row.add_removed(table_name(table), count))?;
             if purged == PurgeProgress::More {
                 outcome = StepOutcome::Repeat;
             }
         }
         ErasureStep::Table(number, keys) => {
-            let (Some((table, user_data)), Some((_, scanner))) = (PERSONAL_DATA.get(*number), SEARCHES.get(*number)) else {
+            let (Some((table, user_data)), Some((_, scanner))) = (PERSONAL_DATA.get(*number), SEARCHES.get(*number))
+            else {
                 return Ok(TxDecision::NoWrite(StepOutcome::Next));
             };
             let rule = deletion_rule(*table, user_data).unwrap_or(DeletionRule::None);

@@ -57,7 +57,11 @@ impl UserIdentifiers {
             id: UserId(id(&traces.id)?),
             pseudonym: erased.key.1,
             user_name: traces.user_name.clone(),
-            registration_requests: traces.registration_requests.iter().map(|request_id| id(request_id).map(RequestId)).collect::<Result<_, _>>()?,
+            registration_requests: traces
+                .registration_requests
+                .iter()
+                .map(|request_id| id(request_id).map(RequestId))
+                .collect::<Result<_, _>>()?,
             ips: traces.ips.iter().filter_map(|position| position.parse().ok()).collect(),
             patterns: exclusive.chain(&author).map(|text| TextPattern::new(text)).collect(),
         }))

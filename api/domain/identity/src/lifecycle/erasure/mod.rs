@@ -9,21 +9,21 @@
 //! again ([`list_erased_since`]). An administrator can let them return with [`readmit`].
 
 mod after_restore;
-mod start;
-mod redact;
-mod status;
-mod lookup;
-mod manager;
+mod apply;
 mod fingerprint;
 mod identifiers;
+mod in_progress;
+mod lookup;
+mod manager;
 mod notice;
 mod readmit;
 mod record;
-mod table_scanner;
-mod sets;
+mod redact;
 mod scan;
-mod apply;
-mod in_progress;
+mod sets;
+mod start;
+mod status;
+mod table_scanner;
 
 #[cfg(test)]
 mod after_restore_test;
@@ -33,16 +33,17 @@ mod status_test;
 mod tests;
 
 pub use after_restore::{RepeatedErasure, erase_again, list_erased_since};
-pub use start::erase;
-pub(crate) use status::{ErasureStatus, is_erased, is_identity_of_erased, is_name_of_erased, erasure_status};
+pub use apply::{StepOutcome, apply_step};
+pub use in_progress::list_in_progress;
+pub(crate) use in_progress::users_being_erased;
 pub use lookup::{get, list};
 pub use notice::{ErasureNotices, load_original_id};
 pub use readmit::{ReadmitError, readmit};
 pub use record::{
-    ErasedByFingerprint, ErasedOfRealm, ErasedUsers, ErasedUser, ErasedWithFingerprint, ErasuresInProgress, RemovalCount, UserTraces,
+    ErasedByFingerprint, ErasedOfRealm, ErasedUser, ErasedUsers, ErasedWithFingerprint, ErasuresInProgress,
+    RemovalCount, UserTraces,
 };
+pub use scan::{ErasureScan, ErasureStep, ScanOutcome};
+pub use start::erase;
+pub(crate) use status::{ErasureStatus, erasure_status, is_erased, is_identity_of_erased, is_name_of_erased};
 pub(crate) use table_scanner::TraceScanner;
-pub use scan::{ErasureScan, ScanOutcome, ErasureStep};
-pub use apply::{StepOutcome, apply_step};
-pub(crate) use in_progress::users_being_erased;
-pub use in_progress::list_in_progress;

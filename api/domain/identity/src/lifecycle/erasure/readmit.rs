@@ -4,9 +4,9 @@ use raft_store_core::{Read as _, Tx, TxDecision};
 use serde_json::Value;
 
 use super::fingerprint::FingerprintHasher;
-use super::record::{ErasedOfRealm, ErasedUsers, ErasedUser, ErasedWithFingerprint};
+use super::record::{ErasedOfRealm, ErasedUser, ErasedUsers, ErasedWithFingerprint};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::{TxResult, reject};
 

@@ -1,6 +1,6 @@
 //! The stored record of an erased user.
 
-use raft_store_core::{Index, IndexId, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath};
+use raft_store_core::{ClusterLevel, Index, IndexId, RecordSet, SetAccessPath, SetId, Table, TableId};
 
 use crate::ids::{RealmId, UserId};
 use crate::tables;
@@ -111,8 +111,12 @@ impl Index for ErasedByFingerprint {
     const NAME: &'static str = "erased people by hash";
     const UNIQUE: bool = false;
     fn keys((realm, _): &(RealmId, UserId), row: &ErasedUser) -> Vec<Self::Key> {
-        let mut fingerprints: Vec<[u8; 32]> =
-            row.fingerprints.iter().chain([&row.id_fingerprint]).filter_map(|fingerprint| fingerprint.as_slice().try_into().ok()).collect();
+        let mut fingerprints: Vec<[u8; 32]> = row
+            .fingerprints
+            .iter()
+            .chain([&row.id_fingerprint])
+            .filter_map(|fingerprint| fingerprint.as_slice().try_into().ok())
+            .collect();
         fingerprints.sort_unstable();
         fingerprints.dedup();
         fingerprints.into_iter().map(|fingerprint| (realm.clone(), fingerprint)).collect()

@@ -57,7 +57,9 @@ fn redact_rejection(rejections: &mut Value, identifiers: &UserIdentifiers) {
     let text = |name: &str| rejections.get(name).and_then(Value::as_str);
     let is_subject = text("subject").is_some_and(|subject| identifiers.is_id(subject));
     let source_network = text("network").and_then(|network| network.parse::<IpAddr>().ok());
-    if is_subject || source_network.is_some_and(|network| identifiers.networks().any(|own_network| own_network == network)) {
+    if is_subject
+        || source_network.is_some_and(|network| identifiers.networks().any(|own_network| own_network == network))
+    {
         rejections.shift_remove("subject");
         rejections.shift_remove("network");
     }

@@ -5,10 +5,10 @@ use std::net::IpAddr;
 
 use raft_store_core::{AbortError, AuditChain, Read as _, View};
 
+use super::apply::deletion_rule;
 use super::identifiers::UserIdentifiers;
 use super::record::ErasedUsers;
 use super::table_scanner::ScanPage;
-use super::apply::deletion_rule;
 use super::{redact, sets};
 use crate::audit;
 use crate::ids::{ClientId, RealmId, RequestId, UserId};
@@ -81,7 +81,13 @@ impl ErasureScan {
     /// Starts a scan for the erasure with this key.
     #[must_use]
     pub const fn new(key: (RealmId, UserId)) -> Self {
-        Self { key, position: ScanPosition::Records, own_ips: BTreeSet::new(), other_ips: BTreeSet::new(), registration_requests: BTreeSet::new() }
+        Self {
+            key,
+            position: ScanPosition::Records,
+            own_ips: BTreeSet::new(),
+            other_ips: BTreeSet::new(),
+            registration_requests: BTreeSet::new(),
+        }
     }
 
     /// Scans the next batch of the state for traces. Batches are small, because scanning blocks everything else on its
@@ -124,7 +130,8 @@ impl ErasureScan {
             return Ok(None);
         };
         let is_searched = deletion_rule(*table, user_data).is_some();
-        let mut page = if is_searched { (scanner.scan)(view, &self.key.0, identifiers, after)? } else { ScanPage::default() };
+        let mut page =
+            if is_searched { (scanner.scan)(view, &self.key.0, identifiers, after)? } else { ScanPage::default() };
         if page.keys.len() > MAX_CHANGES_PER_STEP {
             page.keys.truncate(MAX_CHANGES_PER_STEP);
             page.next = page.keys.last().cloned();
@@ -136,7 +143,12 @@ impl ErasureScan {
         Ok(if page.keys.is_empty() { None } else { Some(ErasureStep::Table(number, page.keys)) })
     }
 
-    fn scan_ips(&mut self, view: &View<'_>, mut identifiers: UserIdentifiers, after: u64) -> Result<Option<ErasureStep>, AbortError> {
+    fn scan_ips(
+        &mut self,
+        view: &View<'_>,
+        mut identifiers: UserIdentifiers,
+        after: u64,
+    ) -> Result<Option<ErasureStep>, AbortError> {
         identifiers.registration_requests.append(&mut self.registration_requests);
         let realm = self.key.0.to_string();
         let mut batch = view.audit_events(&realm, after + 1, EVENT_BATCH_SIZE)?;
@@ -163,12 +175,18 @@ impl ErasureScan {
     ) -> Result<Option<ErasureStep>, AbortError> {
         let mut batch = view.audit_events(chain.name(), after + 1, EVENT_BATCH_SIZE)?;
         let Some(last) = batch.last().map(|event| event.number) else {
-            self.position = if chain == AuditChain::Cluster { ScanPosition::Sets } else { ScanPosition::Events(AuditChain::Cluster, 0) };
+            self.position = if chain == AuditChain::Cluster {
+                ScanPosition::Sets
+            } else {
+                ScanPosition::Events(AuditChain::Cluster, 0)
+            };
             return Ok(None);
         };
         audit::fill_redacted_bodies(view, &chain, &mut batch)?;
-        let mut redacted: Vec<_> =
-            batch.iter().filter_map(|event| Some((event.number, redact::redact_body(&event.body, identifiers)?))).collect();
+        let mut redacted: Vec<_> = batch
+            .iter()
+            .filter_map(|event| Some((event.number, redact::redact_body(&event.body, identifiers)?)))
+            .collect();
         let has_more = redacted.len() > MAX_CHANGES_PER_STEP;
         redacted.truncate(MAX_CHANGES_PER_STEP);
         let scanned_through = redacted.last().filter(|_| has_more).map_or(last, |(number, _)| *number);

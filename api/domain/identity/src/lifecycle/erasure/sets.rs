@@ -10,7 +10,7 @@ use crate::consent::ConsentsOfUser;
 use crate::group::{GroupsManagedBy, GroupsOfUser};
 use crate::group_request::GroupRequestsOfUser;
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::refresh::{ExchangedOfUser, FamiliesOfUser, EXCHANGED_SHARDS};
+use crate::refresh::{EXCHANGED_SHARDS, ExchangedOfUser, FamiliesOfUser};
 use crate::registration::RequestsOfAccount;
 use crate::restore::HeldDatesOfUser;
 use crate::role::{RoleHolder, RolesOfHolder};
@@ -22,13 +22,21 @@ use crate::user::{UserNotBefore, UsersWithEmail, email_key};
 pub(super) const MARKER_BATCH_SIZE: usize = 200;
 
 /// Returns the next batch of markers that record the user's revoked consents.
-pub(super) fn list_consent_markers(view: &View<'_>, realm: &RealmId, id: UserId) -> Result<Vec<(RealmId, UserId, ClientId)>, AbortError> {
+pub(super) fn list_consent_markers(
+    view: &View<'_>,
+    realm: &RealmId,
+    id: UserId,
+) -> Result<Vec<(RealmId, UserId, ClientId)>, AbortError> {
     view.list_markers::<ConsentNotBefore>(&(realm.clone(), id), MARKER_BATCH_SIZE)
 }
 
 /// Forgets each of the user's sets, which are empty by now, and the marker that revoked their tokens: the user is gone,
 /// and so are the tokens.
-pub(super) fn forget(tx: &mut Tx<'_>, erased: &StoredRecord<ErasedUsers>, identifiers: &UserIdentifiers) -> Result<(), AbortError> {
+pub(super) fn forget(
+    tx: &mut Tx<'_>,
+    erased: &StoredRecord<ErasedUsers>,
+    identifiers: &UserIdentifiers,
+) -> Result<(), AbortError> {
     let realm = &erased.key.0;
     let user_key = (realm.clone(), identifiers.id);
     tx.forget_set::<SessionsOfUser>(&user_key)?;

@@ -5,11 +5,11 @@ use serde_json::Value;
 
 use super::fingerprint::FingerprintHasher;
 use super::notice;
-use super::record::{ErasedUsers, ErasedUser, UserTraces};
+use super::record::{ErasedUser, ErasedUsers, UserTraces};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
 use crate::user::{self, DeleteUserError, User, UserNotBefore};
-use crate::{TxResult, reject, registration};
+use crate::{TxResult, registration, reject};
 
 /// Erases a user, or the remaining traces of a deleted user. From the commit on they are absent everywhere, as after a
 /// deletion. The job removes the rest, and the audit log then refers to them as `pseudonym`, a fresh random id.

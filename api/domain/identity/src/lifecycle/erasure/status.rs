@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read, Table as _};
 
-use super::fingerprint::{UserFingerprint, FingerprintHasher};
+use super::fingerprint::{FingerprintHasher, UserFingerprint};
 use super::record::{ErasedOfRealm, ErasedUsers, ErasedWithFingerprint};
 use crate::ids::{RealmId, UserId};
 use crate::user::{self, User};
@@ -32,7 +32,12 @@ fn is_blocked(read: &impl Read, realm: &RealmId, fingerprint: UserFingerprint) -
 }
 
 /// Checks whether a new account with this id and record would belong to an erased user.
-pub(crate) fn erasure_status(read: &impl Read, realm: &RealmId, id: UserId, row: &User) -> Result<ErasureStatus, AbortError> {
+pub(crate) fn erasure_status(
+    read: &impl Read,
+    realm: &RealmId,
+    id: UserId,
+    row: &User,
+) -> Result<ErasureStatus, AbortError> {
     let Some(hasher) = load_hasher_if_needed(read, realm)? else { return Ok(ErasureStatus::NotErased) };
     let with_id = read.all::<ErasedWithFingerprint>(&(realm.clone(), hasher.hash_id(id)))?;
     if with_id.iter().any(|erased| erased.row.readmitted_ms == 0) {

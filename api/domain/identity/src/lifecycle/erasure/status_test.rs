@@ -2,7 +2,9 @@
 
 use raft_store_core::Read as _;
 
-use super::tests::{BERT, PSEUDONYM, MIRA, certificate, erase_completely, run_erasure_job, remaining_traces, traces, setup};
+use super::tests::{
+    BERT, MIRA, PSEUDONYM, certificate, erase_completely, remaining_traces, run_erasure_job, setup, traces,
+};
 use super::*;
 use crate::ids::UserId;
 use crate::session::testing::create_user;
@@ -91,7 +93,10 @@ fn a_shared_email_and_a_short_external_id_block_no_other_user() {
     erase_completely(&fixture, MIRA, PSEUDONYM);
     assert!(fixture.store.with_view(|view| user::get(view, &vo(), BERT)).unwrap().is_some());
     let new = UserPatch { external_id: Some("4711".into()), ..user_fields("carl", &["office@example.org"]) };
-    assert_eq!(try_create(&fixture, &NewUser { id: UserId([3; 16]), fields: new, provenance: Provenance::Import }), Ok(()));
+    assert_eq!(
+        try_create(&fixture, &NewUser { id: UserId([3; 16]), fields: new, provenance: Provenance::Import }),
+        Ok(())
+    );
 }
 
 #[test]

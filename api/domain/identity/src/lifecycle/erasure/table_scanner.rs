@@ -59,7 +59,12 @@ impl TraceScanner {
     }
 }
 
-fn scan_table<T: Table>(view: &View<'_>, realm: &RealmId, identifiers: &UserIdentifiers, after: Option<&[u8]>) -> Result<ScanPage, AbortError> {
+fn scan_table<T: Table>(
+    view: &View<'_>,
+    realm: &RealmId,
+    identifiers: &UserIdentifiers,
+    after: Option<&[u8]>,
+) -> Result<ScanPage, AbortError> {
     let after = after.map(T::Key::from_bytes).transpose()?;
     let records = view.scan::<T>(realm, after.as_ref(), BATCH_SIZE)?;
     let next = records.last().filter(|_| records.len() == BATCH_SIZE).map(|last| last.key.to_bytes());
@@ -69,7 +74,12 @@ fn scan_table<T: Table>(view: &View<'_>, realm: &RealmId, identifiers: &UserIden
     Ok(ScanPage { keys: found, next })
 }
 
-fn clear_record<T: Table>(tx: &mut Tx<'_>, key: &[u8], identifiers: &UserIdentifiers, rule: DeletionRule) -> Result<ClearOutcome, AbortError> {
+fn clear_record<T: Table>(
+    tx: &mut Tx<'_>,
+    key: &[u8],
+    identifiers: &UserIdentifiers,
+    rule: DeletionRule,
+) -> Result<ClearOutcome, AbortError> {
     let typed_key = T::Key::from_bytes(key)?;
     let Some(record) = tx.get::<T>(&typed_key)? else { return Ok(ClearOutcome::Unchanged) };
     let fields = record.row.encode_fields();

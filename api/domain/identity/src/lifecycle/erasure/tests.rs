@@ -5,20 +5,22 @@ use raft_store_core::{AuditChain, Read as _, Table as _, Timestamp};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::audit::{self, RedactedEvent, AuditFilter};
+use crate::audit::{self, AuditFilter, RedactedEvent};
 use crate::client::{Client, Clients};
 use crate::golden::{compare, hex};
 use crate::ids::{RequestId, UserId};
 use crate::link::OneTimeLinks;
 use crate::opaque::TokenHash;
-use crate::outbox::{MessageContent, EmailContent, NewMessage, Outbox, Priority};
-use crate::rejection::{self, RejectionKind, RejectionCounter, ProcessRun};
+use crate::outbox::{EmailContent, MessageContent, NewMessage, Outbox, Priority};
 use crate::registration::{RegistrationRequest, RegistrationRequests};
+use crate::rejection::{self, ProcessRun, RejectionCounter, RejectionKind};
 use crate::session::testing::{create_user, start_session};
 use crate::session::{Amr, SessionParams};
-use crate::signin::testing::{ATTACKER_IP, HOME_IP, complete_to_session, correct_password_hash, begin_attempt};
+use crate::signin::testing::{ATTACKER_IP, HOME_IP, begin_attempt, complete_to_session, correct_password_hash};
 use crate::testing::{TestRealm, id, root, vo};
-use crate::user::{self, Authority, CertificateIdentity, Email, EnterpriseAttributes, NewCertificate, Provenance, UserPatch};
+use crate::user::{
+    self, Authority, CertificateIdentity, Email, EnterpriseAttributes, NewCertificate, Provenance, UserPatch,
+};
 use crate::users::user::erasure_test::put_all_user_records;
 use crate::{Caller, event, link, outbox};
 
@@ -39,7 +41,9 @@ pub(super) fn run_erasure_job(fixture: &TestRealm) -> Vec<(String, u64)> {
         let mut scan = ErasureScan::new(key.clone());
         loop {
             match fixture.store.with_view(|view| scan.scan_next(view)).unwrap() {
-                ScanOutcome::Found(step) => while fixture.store.run(|tx| apply_step(tx, &key, &step, &job)).unwrap() == StepOutcome::Repeat {},
+                ScanOutcome::Found(step) => {
+                    while fixture.store.run(|tx| apply_step(tx, &key, &step, &job)).unwrap() == StepOutcome::Repeat {}
+                }
                 ScanOutcome::Continue => {}
                 ScanOutcome::Finished => break,
             }
@@ -131,7 +135,10 @@ pub(super) fn setup() -> TestRealm {
         rejections.record(Some(&vo()), RejectionKind::SignIn, &subject, ip.parse().ok());
     }
     for (chain, batch) in rejections.pending_batches(false) {
-        fixture.store.run(|tx| rejection::write_batch(tx, &ProcessRun { node: 1, id: [7; 8] }, &chain, &batch)).unwrap();
+        fixture
+            .store
+            .run(|tx| rejection::write_batch(tx, &ProcessRun { node: 1, id: [7; 8] }, &chain, &batch))
+            .unwrap();
     }
     fixture.transact(|tx| user::set_status(tx, &vo(), MIRA, false, &administrator())).unwrap();
     fixture
@@ -182,7 +189,13 @@ fn an_erased_users_ip_and_user_agent_are_removed_and_the_administrators_are_kept
         sign_in_from(&fixture, user_id, ip, browser);
     }
     fixture.transact(|tx| user::set_authority(tx, &vo(), BERT, Authority::Administrator, true, &root())).unwrap();
-    let left = || mira_origin.into_iter().chain(bert_origin).filter(|trace| fixture.state_contains(trace.as_bytes())).collect::<Vec<_>>();
+    let left = || {
+        mira_origin
+            .into_iter()
+            .chain(bert_origin)
+            .filter(|trace| fixture.state_contains(trace.as_bytes()))
+            .collect::<Vec<_>>()
+    };
     assert_eq!(left(), [mira_origin, bert_origin].concat());
     erase_completely(&fixture, MIRA, PSEUDONYM);
     assert_eq!(left(), bert_origin);
@@ -212,7 +225,10 @@ fn not_even_the_hash_of_a_former_email_remains() {
     let patch = UserPatch { emails: Some(vec![moved]), ..UserPatch::default() };
     let (realm, by) = (fixture.realm(), Provenance::Provisioning);
     fixture.transact(|tx| user::update(tx, &realm, MIRA, &patch, None, by, &root())).unwrap();
-    assert!(!fixture.state_contains(&user::email_key("mira@example.org")) && fixture.state_contains(&user::email_key("mira@lab.example")));
+    assert!(
+        !fixture.state_contains(&user::email_key("mira@example.org"))
+            && fixture.state_contains(&user::email_key("mira@lab.example"))
+    );
     fixture.transact(|tx| user::delete(tx, &vo(), MIRA, &root())).unwrap();
     assert!(!fixture.state_contains(&user::email_key("mira@lab.example")));
 }
@@ -227,7 +243,10 @@ fn rejections_recorded_after_an_erasure_do_not_name_the_user() {
     }
     erase_completely(&fixture, MIRA, PSEUDONYM);
     for (chain, batch) in rejections.pending_batches(false) {
-        fixture.store.run(|tx| rejection::write_batch(tx, &ProcessRun { node: 2, id: [8; 8] }, &chain, &batch)).unwrap();
+        fixture
+            .store
+            .run(|tx| rejection::write_batch(tx, &ProcessRun { node: 2, id: [8; 8] }, &chain, &batch))
+            .unwrap();
     }
     assert_eq!(remaining_traces(&fixture, &traces()), Vec::<&str>::new());
     let (_, event) = events_mentioning(&fixture, BERT).pop().unwrap();
@@ -258,7 +277,11 @@ fn the_audit_log_keeps_the_actions_of_other_users() {
     let (events, head) =
         fixture.store.with_view(|view| Ok((view.audit_events("vo", 1, 999)?, view.audit_head("vo")?))).unwrap();
     let base = raft_store_core::audit::ChainHead::EMPTY;
-    assert_eq!(events.iter().try_fold(base, |head, event| event.verify_after(head)), Some(head), "the chain still holds");
+    assert_eq!(
+        events.iter().try_fold(base, |head, event| event.verify_after(head)),
+        Some(head),
+        "the chain still holds"
+    );
 }
 
 #[test]

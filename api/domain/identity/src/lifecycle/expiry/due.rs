@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read, Tx};
 use super::record::{ExpiryState, ExpiryStates};
 use super::subject::LifecycleSubject;
 use crate::ids::RealmId;
-use crate::outbox::{Outbox, MessageState};
+use crate::outbox::{MessageState, Outbox};
 use crate::restore;
 
 /// An email that takes longer than an hour to send is considered late.
@@ -38,7 +38,11 @@ pub fn is_late(read: &impl Read, realm: &RealmId, state: &ExpiryState) -> Result
 ///
 /// # Errors
 /// When storage fails.
-pub fn postpone(tx: &mut Tx<'_>, realm: &RealmId, subject: &LifecycleSubject) -> Result<Option<ExpiryState>, AbortError> {
+pub fn postpone(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    subject: &LifecycleSubject,
+) -> Result<Option<ExpiryState>, AbortError> {
     let Some(state) = super::get(tx, realm, subject)? else { return Ok(None) };
     let Some(delay) = delay_ms(tx, realm, &state)?.filter(|delay| *delay != 0) else { return Ok(None) };
     let state = state.postponed_by(delay);

@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord, Table, Tx};
 
-use super::record::{ExpiryCause, ExpiryState, ExpiryStates, ExpiryStage};
+use super::record::{ExpiryCause, ExpiryStage, ExpiryState, ExpiryStates};
 use super::subject::LifecycleSubject;
 use super::{is_exempt, is_stage_label};
 use crate::ids::{RealmId, UserId};

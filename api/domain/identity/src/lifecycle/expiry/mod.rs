@@ -13,7 +13,7 @@ mod tests;
 
 pub use due::{is_due, is_late, postpone};
 pub use grace::is_in_grace_period;
-pub use record::{ExpiryCause, ExpiryState, ExpiryStates, ExpiryStage};
+pub use record::{ExpiryCause, ExpiryStage, ExpiryState, ExpiryStates};
 pub use subject::LifecycleSubject;
 
 pub(crate) use grace::restart;

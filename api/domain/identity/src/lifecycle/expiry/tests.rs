@@ -6,10 +6,10 @@ use prost::Message as _;
 use raft_store_core::{Key as _, Read as _, Timestamp};
 
 use super::*;
+use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::golden::{compare, hex};
 use crate::ids::{ClientId, MessageId};
 use crate::last_use::{LastUse, TimestampKey};
-use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::realm::{self, RealmPatch, SettingsPatch};
 use crate::testing::{START, TestRealm, root, vo};
 use crate::user::{self, NewUser, Provenance, UserNotBefore, UserPatch};
@@ -38,7 +38,9 @@ fn set_end_time(fixture: &TestRealm, at: Option<u64>) {
 }
 
 fn blocker(fixture: &TestRealm) -> Option<AccessBlocker> {
-    let find_blocker = |view: &View<'_>| access_blocker::find(view, &user::get(view, &vo(), MIRA)?.unwrap(), AccessMethod::RefreshToken);
+    let find_blocker = |view: &View<'_>| {
+        access_blocker::find(view, &user::get(view, &vo(), MIRA)?.unwrap(), AccessMethod::RefreshToken)
+    };
     fixture.store.with_view(find_blocker).unwrap()
 }
 
@@ -73,8 +75,10 @@ fn an_end_date_in_the_past_starts_the_grace_period_once() {
     set_end_time(&fixture, Some(past));
     assert_eq!((blocker(&fixture), are_tokens_revoked(&fixture)), (None, false));
     assert_eq!(stage_and_deadline(&fixture), Some((ExpiryStage::PendingSuspension, 0)), "a mail is to be written");
-    let notified = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndDate, START.0).with_notice(START.0 + 7 * DAY_MS, None);
-    fixture.commit(|tx| tx.put::<ExpiryStates>((vo(), LifecycleSubject::User(MIRA)), notified.clone()).unwrap().unwrap());
+    let notified = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndDate, START.0)
+        .with_notice(START.0 + 7 * DAY_MS, None);
+    fixture
+        .commit(|tx| tx.put::<ExpiryStates>((vo(), LifecycleSubject::User(MIRA)), notified.clone()).unwrap().unwrap());
     // The same date again, as a nightly directory sync sends it.
     set_end_time(&fixture, Some(past));
     assert_eq!(stage_and_deadline(&fixture), Some((ExpiryStage::PendingSuspension, START.0 + 7 * DAY_MS)));
@@ -105,10 +109,15 @@ fn a_user_who_expired_before_the_grace_period_was_enabled_stays_blocked() {
 
 #[test]
 fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
-    use crate::outbox::{MessageContent, EmailContent, NewMessage, Outbox, Priority, MessageState, enqueue};
+    use crate::outbox::{EmailContent, MessageContent, MessageState, NewMessage, Outbox, Priority, enqueue};
 
     let fixture = TestRealm::new();
-    let email = EmailContent { to: "mira@example.org".into(), subject: "End".into(), text: "Soon.".into(), html: String::new() };
+    let email = EmailContent {
+        to: "mira@example.org".into(),
+        subject: "End".into(),
+        text: "Soon.".into(),
+        html: String::new(),
+    };
     let content = MessageContent::Email(email);
     let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
     let message = fixture.transact(|tx| enqueue(tx, Some(&vo()), &new, [0; 10])).unwrap();
@@ -151,7 +160,8 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
 /// A difference means that the format on disk has changed.
 #[test]
 fn records_keep_their_encoding() {
-    let mut state = ExpiryState::new(ExpiryStage::PendingRemoval, ExpiryCause::Unused, 1).with_notice(2, Some(MessageId([3; 16])));
+    let mut state =
+        ExpiryState::new(ExpiryStage::PendingRemoval, ExpiryCause::Unused, 1).with_notice(2, Some(MessageId([3; 16])));
     state.approved = true;
     let mut lines = format!("ending: {}\n", hex(&state.encode_to_vec()));
     let client = ClientId::parse("portal").unwrap();
@@ -159,9 +169,13 @@ fn records_keep_their_encoding() {
         assert_eq!(LifecycleSubject::from_bytes(&subject.to_bytes()).unwrap(), subject);
         writeln!(lines, "of {subject}: {}", hex(&subject.to_bytes())).unwrap();
     }
-    for timestamp in
-        [TimestampKey::Used(MIRA), TimestampKey::GraceEnabled, TimestampKey::AccountExpiryEnabled, TimestampKey::ClientExpiryEnabled, TimestampKey::ApprovalRequested]
-    {
+    for timestamp in [
+        TimestampKey::Used(MIRA),
+        TimestampKey::GraceEnabled,
+        TimestampKey::AccountExpiryEnabled,
+        TimestampKey::ClientExpiryEnabled,
+        TimestampKey::ApprovalRequested,
+    ] {
         assert_eq!(TimestampKey::from_bytes(&timestamp.to_bytes()).unwrap(), timestamp);
         writeln!(lines, "moment: {}", hex(&timestamp.to_bytes())).unwrap();
     }

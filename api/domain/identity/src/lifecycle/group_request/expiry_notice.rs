@@ -48,7 +48,11 @@ impl Table for ExpiryNotices {
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_expiry_notice(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Option<StoredRecord<ExpiryNotices>>, AbortError> {
+pub fn load_expiry_notice(
+    read: &impl Read,
+    realm: &RealmId,
+    group: GroupId,
+) -> Result<Option<StoredRecord<ExpiryNotices>>, AbortError> {
     if read.level() < ExpiryNotices::SINCE {
         return Ok(None);
     }

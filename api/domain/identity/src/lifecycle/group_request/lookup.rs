@@ -14,7 +14,11 @@ fn is_available(read: &impl Read) -> bool {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, id: RequestId) -> Result<Option<StoredRecord<GroupRequests>>, AbortError> {
+pub fn get(
+    read: &impl Read,
+    realm: &RealmId,
+    id: RequestId,
+) -> Result<Option<StoredRecord<GroupRequests>>, AbortError> {
     if is_available(read) { read.get::<GroupRequests>(&(realm.clone(), id)) } else { Ok(None) }
 }
 
@@ -22,7 +26,11 @@ pub fn get(read: &impl Read, realm: &RealmId, id: RequestId) -> Result<Option<St
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_for_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
+pub fn list_for_user(
+    read: &impl Read,
+    realm: &RealmId,
+    user: UserId,
+) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
     if is_available(read) { read.all::<GroupRequestsOfUser>(&(realm.clone(), user)) } else { Ok(Vec::new()) }
 }
 

@@ -2,13 +2,13 @@
 //!
 //! The decisions on them, and their emails, are in `woad-enrolment`.
 
-mod lookup;
 mod expiry_notice;
+mod lookup;
 mod record;
 
+pub use expiry_notice::{ExpiryNotice, ExpiryNotices, load_expiry_notice};
 pub(crate) use lookup::purge;
 pub use lookup::{get, list_for_user, list_page, list_pending};
-pub use expiry_notice::{ExpiryNotice, ExpiryNotices, load_expiry_notice};
 pub use record::{
     GroupRequest, GroupRequestState, GroupRequests, GroupRequestsByUser, GroupRequestsOfUser, PendingByAge,
 };

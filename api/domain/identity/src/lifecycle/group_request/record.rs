@@ -1,6 +1,8 @@
 //! The stored record of a request to join a group.
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
+use raft_store_core::{
+    AbortError, ClusterLevel, Index, IndexId, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp,
+};
 
 use crate::ids::{GroupId, RealmId, RequestId, UserId};
 use crate::tables;
@@ -188,7 +190,13 @@ mod tests {
             reminded_ms: 3,
             kept_until_ms: 4,
         };
-        let notice = ExpiryNotice { until_ms: 1, next_ms: 2, after: vec![3; 16], notified_count: 4, first_notified: vec![vec![5; 16]] };
+        let notice = ExpiryNotice {
+            until_ms: 1,
+            next_ms: 2,
+            after: vec![3; 16],
+            notified_count: 4,
+            first_notified: vec![vec![5; 16]],
+        };
         let (request, notice) = (hex(&request.encode_to_vec()), hex(&notice.encode_to_vec()));
         compare("records-group-requests.txt", &format!("request: {request}\nnotice: {notice}\n"));
     }

@@ -32,7 +32,14 @@ pub fn create_consent(
     let mut is_stored = false;
     for redirect_uri in &stored.row.redirect_uris {
         if consent::can_be_remembered(&stored.row, redirect_uri)? {
-            consent::store_entry(tx, realm, &ConsentTarget { user, client, redirect_uri, audiences: &[] }, scopes, expires_ms, false)?;
+            consent::store_entry(
+                tx,
+                realm,
+                &ConsentTarget { user, client, redirect_uri, audiences: &[] },
+                scopes,
+                expires_ms,
+                false,
+            )?;
             is_stored = true;
         }
     }

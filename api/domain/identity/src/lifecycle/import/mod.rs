@@ -5,25 +5,25 @@
 //! written on error.
 
 mod consent;
-mod user;
 mod subject;
 mod token;
+mod user;
 
 use raft_store_core::{AbortError, Read, Tx};
 use serde_json::json;
 
 pub use consent::create_consent;
-pub use user::{ImportedUser, diff_user, create_user};
 pub use subject::set_pairwise_subject;
 pub use token::{ImportedRefreshToken, create_refresh_token, has_refresh_token};
+pub use user::{ImportedUser, create_user, diff_user};
 
 pub use crate::authentication::factor::ImportedFactors;
 pub use crate::clients::client::import::{ImportedClient, ImportedSecret, create_client, diff_client};
-pub use crate::lifecycle::import_ledger::{LedgerEntry, ImportLedger};
 pub use crate::lifecycle::aup::import as rules;
+pub use crate::lifecycle::import_ledger::{ImportLedger, LedgerEntry};
 
-use crate::access::{self, WriteAccess, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::access::{self, Caller, Permission, WriteAccess};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 
 /// The reason why a record was not imported.

@@ -2,7 +2,7 @@
 
 use raft_store_core::{Read as _, Tx, TxDecision};
 
-use super::{LedgerEntry, ImportLedger, NotImportedError};
+use super::{ImportLedger, LedgerEntry, NotImportedError};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
 use crate::token::pairwise::{SUBJECT_TO_USER, USER_TO_SUBJECT, import_key};
@@ -20,10 +20,13 @@ pub fn set_pairwise_subject(
     caller: &Caller,
 ) -> TxResult<(), NotImportedError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
-    let mappings = [(import_key(USER_TO_SUBJECT, sector, user), subject), (import_key(SUBJECT_TO_USER, sector, subject), user)];
+    let mappings =
+        [(import_key(USER_TO_SUBJECT, sector, user), subject), (import_key(SUBJECT_TO_USER, sector, subject), user)];
     for (name, _) in &mappings {
         if ledger.get(tx, name)?.is_some() {
-            return reject(NotImportedError("the user has another subject in this sector, or another user has this one"));
+            return reject(NotImportedError(
+                "the user has another subject in this sector, or another user has this one",
+            ));
         }
     }
     for (name, id) in mappings {

@@ -12,7 +12,7 @@ use crate::realm::{RealmNotBefore, Realms};
 use crate::refresh::{self, RefreshFamilies, RefreshFamily};
 use crate::scope::ScopeList;
 use crate::token::ConsentNotBefore;
-use crate::user::{self, UserStatus, UserNotBefore};
+use crate::user::{self, UserNotBefore, UserStatus};
 use crate::{TxResult, reject};
 
 /// Maximum lifetime of an imported token: 400 days, the longest that the WLCG profile allows.

@@ -10,7 +10,7 @@ use crate::ids::{RealmId, UserId};
 use crate::password::{self, PasswordHash, Passwords};
 use crate::realm::Realms;
 use crate::signin::{LastLogin, LastLogins};
-use crate::user::{self, CreateUserError, NewUser, Provenance, UserStatus, User, UserPatch, Users};
+use crate::user::{self, CreateUserError, NewUser, Provenance, User, UserPatch, UserStatus, Users};
 use crate::{TxResult, expiry, reject};
 
 /// A user exported from another server. Times are in milliseconds; zero means unknown or never.
@@ -124,7 +124,9 @@ pub fn diff_user(
     let changed_ms = read.get::<Passwords>(&key)?.map(|stored| stored.row.changed_ms);
     let password = match (password::load_hash(read, realm, key.1)?, &imported.password) {
         // A hash that was upgraded at a sign-in cannot be compared.
-        (Some((local, _)), Some(at_source)) => changed_ms != Some(entry.at_ms) || (local.is_foreign() && local != *at_source),
+        (Some((local, _)), Some(at_source)) => {
+            changed_ms != Some(entry.at_ms) || (local.is_foreign() && local != *at_source)
+        }
         (local, at_source) => local.is_some() != at_source.is_some(),
     };
     let others = [

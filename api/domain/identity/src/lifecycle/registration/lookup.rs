@@ -19,7 +19,11 @@ fn is_available(read: &impl Read) -> bool {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, id: RequestId) -> Result<Option<StoredRecord<RegistrationRequests>>, AbortError> {
+pub fn get(
+    read: &impl Read,
+    realm: &RealmId,
+    id: RequestId,
+) -> Result<Option<StoredRecord<RegistrationRequests>>, AbortError> {
     if is_available(read) { read.get::<RegistrationRequests>(&(realm.clone(), id)) } else { Ok(None) }
 }
 

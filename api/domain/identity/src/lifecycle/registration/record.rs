@@ -1,6 +1,8 @@
 //! The stored record of a registration request.
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp, UniqueIndex};
+use raft_store_core::{
+    AbortError, ClusterLevel, Index, IndexId, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp, UniqueIndex,
+};
 
 use crate::ids::{GroupId, InvitationId, MessageId, RealmId, RequestId, UserId};
 use crate::tables;
@@ -175,7 +177,9 @@ impl RegistrationRequest {
     /// When the record holds an invalid id.
     pub fn invitation(&self) -> Result<Option<InvitationId>, AbortError> {
         let is_set = !self.invitation.is_empty();
-        is_set.then(|| decode_id(&self.invitation, "invitation of a registration request").map(InvitationId)).transpose()
+        is_set
+            .then(|| decode_id(&self.invitation, "invitation of a registration request").map(InvitationId))
+            .transpose()
     }
 
     /// Returns the id of the last email to the applicant.

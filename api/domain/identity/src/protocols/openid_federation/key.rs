@@ -92,7 +92,11 @@ pub fn load_key(read: &impl Read, realm: &RealmId) -> Result<Option<EntityKey>, 
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn store_key_if_absent(tx: &mut Tx<'_>, realm: &RealmId, pkcs8: &[u8]) -> Result<TxDecision<Option<EntityKey>>, AbortError> {
+pub fn store_key_if_absent(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    pkcs8: &[u8],
+) -> Result<TxDecision<Option<EntityKey>>, AbortError> {
     if let Some(key) = load_key(tx, realm)? {
         return Ok(TxDecision::NoWrite(Some(key)));
     }

@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 pub use anchor::{TRUST_ANCHORS_FORMAT, TrustAnchor, is_entity_id};
-pub use key::{EntityKey, store_key_if_absent, load_key};
+pub use key::{EntityKey, load_key, store_key_if_absent};
 
 pub(crate) use key::FederationKeys;
 

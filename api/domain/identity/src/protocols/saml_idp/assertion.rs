@@ -6,10 +6,10 @@ use woad_saml::{AssertionContent, FailureStatus};
 use super::attributes::{build_attributes, build_name_id};
 use super::logout::build_session_index;
 use super::request::PendingSamlRequest;
+use crate::access_blocker::AccessMethod;
 use crate::client::{GrantType, registration};
 use crate::code::Codes;
 use crate::grant::{self, Grant};
-use crate::access_blocker::AccessMethod;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::session::LiveSession;
@@ -59,7 +59,12 @@ fn build_statement(
     pending: &PendingSamlRequest,
     (grant, session): (&Grant, &LiveSession),
 ) -> Result<Result<AssertionContent, FailureStatus>, AbortError> {
-    let active = grant::validate_user_grant(tx, &realm.key, grant, AccessMethod::from_grant(GrantType::AuthorizationCode, false))?;
+    let active = grant::validate_user_grant(
+        tx,
+        &realm.key,
+        grant,
+        AccessMethod::from_grant(GrantType::AuthorizationCode, false),
+    )?;
     let active = active.ok().filter(|active| active.client.row.active);
     let Some((saml, active)) = active.and_then(|active| Some((active.client.row.saml.clone()?, active))) else {
         return Ok(Err(FailureStatus::RequestDenied));
@@ -67,7 +72,9 @@ fn build_statement(
     if pending.request.force && session.auth_time_ms() < pending.came_ms {
         return Ok(Err(if pending.request.passive { FailureStatus::NoPassive } else { FailureStatus::RequestDenied }));
     }
-    let Some(context) = pending.select_authn_context(session.amr()) else { return Ok(Err(FailureStatus::NoAuthnContext)) };
+    let Some(context) = pending.select_authn_context(session.amr()) else {
+        return Ok(Err(FailureStatus::NoAuthnContext));
+    };
     let session_index = build_session_index(tx, &session.user().key, &pending.client, &grant.sid)?;
     let claims = token::build_claims_without_token(tx, realm, active, &grant.scopes()?)?;
     let name_id = build_name_id(&saml, &pending.request.name_format, &claims, &session_index);

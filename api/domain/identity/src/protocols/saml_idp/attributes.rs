@@ -31,7 +31,9 @@ fn claim_values(claims: &Map<String, Value>, claim: &str) -> Vec<String> {
         Value::Bool(_) | Value::Number(_) => Some(value.to_string()),
         _ => None,
     };
-    match claims.get(claim).or_else(|| claim.split_once('.').and_then(|(parent, member)| claims.get(parent)?.get(member)))
+    match claims
+        .get(claim)
+        .or_else(|| claim.split_once('.').and_then(|(parent, member)| claims.get(parent)?.get(member)))
     {
         Some(Value::Array(all)) => all.iter().filter_map(text).collect(),
         one => one.and_then(text).into_iter().collect(),
@@ -40,8 +42,10 @@ fn claim_values(claims: &Map<String, Value>, claim: &str) -> Vec<String> {
 
 /// Builds the application's attributes, omitting those without a value.
 pub(super) fn build_attributes(settings: &SamlSettings, claims: &Map<String, Value>) -> Vec<(String, Vec<String>)> {
-    let defaults =
-        DEFAULT_ATTRIBUTES.into_iter().filter(|_| settings.attributes.is_empty()).map(|(name, claim)| (attribute::canonical_uri(name), claim));
+    let defaults = DEFAULT_ATTRIBUTES
+        .into_iter()
+        .filter(|_| settings.attributes.is_empty())
+        .map(|(name, claim)| (attribute::canonical_uri(name), claim));
     let all = defaults.chain(settings.attributes.iter().filter_map(|line| line.rsplit_once('=')));
     all.map(|(name, claim)| (name.trim().to_owned(), claim_values(claims, claim.trim())))
         .filter(|(_, all)| !all.is_empty())

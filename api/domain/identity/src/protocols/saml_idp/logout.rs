@@ -6,7 +6,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde::{Deserialize, Serialize};
-use woad_saml::{SamlError, LocalIdp, LogoutRequest, NameId, ReceivedMessage};
+use woad_saml::{LocalIdp, LogoutRequest, NameId, ReceivedMessage, SamlError};
 
 use super::provider::load_provider;
 use super::request::{MAX_RELAY_STATE_BYTES, SamlRequestError, find_sender};
@@ -52,16 +52,26 @@ fn find_client(read: &impl Read, realm: &RealmId, client: &str) -> Result<Option
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn build_soap_request(read: &impl Read, realm: &str, logout: &LogoutContent, random: [u8; 16]) -> Result<Option<String>, AbortError> {
+pub fn build_soap_request(
+    read: &impl Read,
+    realm: &str,
+    logout: &LogoutContent,
+    random: [u8; 16],
+) -> Result<Option<String>, AbortError> {
     let (Ok(realm), Ok(user), Some(name)) = (RealmId::parse(realm), UserId::parse(&logout.user), &logout.name_id)
     else {
         return Ok(None);
     };
-    let client = find_client(read, &realm, &logout.client)?.filter(|client| client.row.backchannel_logout_uri == logout.url);
+    let client =
+        find_client(read, &realm, &logout.client)?.filter(|client| client.row.backchannel_logout_uri == logout.url);
     let idp = realm::get(read, &realm)?.map(|realm| load_provider(read, &realm)).transpose()?.flatten();
     let (Some(idp), Some(saml)) = (idp, client.and_then(|client| client.row.saml)) else { return Ok(None) };
-    let (index, id) = (build_session_index(read, &(realm, user), &logout.client, &logout.sid)?, format!("_{}", hex(random)));
-    Ok(idp.single_logout(&saml.application).build_soap_request(&logout.url, (name, &index), &id, read.now().seconds()).ok())
+    let (index, id) =
+        (build_session_index(read, &(realm, user), &logout.client, &logout.sid)?, format!("_{}", hex(random)));
+    Ok(idp
+        .single_logout(&saml.application)
+        .build_soap_request(&logout.url, (name, &index), &id, read.now().seconds())
+        .ok())
 }
 
 /// The destination of the browser at the end of a round.
@@ -91,10 +101,17 @@ pub enum LogoutStep {
 }
 
 impl LogoutRound {
-    fn build(read: &impl Read, user_key: &(RealmId, UserId), sid: &str, end: LogoutDestination) -> Result<Self, AbortError> {
+    fn build(
+        read: &impl Read,
+        user_key: &(RealmId, UserId),
+        sid: &str,
+        end: LogoutDestination,
+    ) -> Result<Self, AbortError> {
         let mut round = Self { left: Vec::new(), end };
         for participant in backchannel::get(read, user_key)?.into_iter().filter(|participant| participant.sid == sid) {
-            let (Some(name), Some(client)) = (participant.name_id.clone(), find_client(read, &user_key.0, &participant.client)?) else {
+            let (Some(name), Some(client)) =
+                (participant.name_id.clone(), find_client(read, &user_key.0, &participant.client)?)
+            else {
                 continue;
             };
             let accepts_redirects = client.row.saml.is_some_and(|saml| !saml.application.logout_url.is_empty());
@@ -144,21 +161,31 @@ impl LogoutRound {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn next_step(mut self, read: &impl Read, realm: &RealmId, idp: &LocalIdp, id: &str) -> Result<LogoutStep, AbortError> {
+    pub fn next_step(
+        mut self,
+        read: &impl Read,
+        realm: &RealmId,
+        idp: &LocalIdp,
+        id: &str,
+    ) -> Result<LogoutStep, AbortError> {
         let now = read.now().seconds();
         while let Some([client, value, format, index]) = self.left.pop() {
             let Some(StoredRecord { row, .. }) = find_client(read, realm, &client)? else { continue };
             let name = NameId { value, format, ..NameId::default() };
-            if let Some(url) = row.saml.and_then(|saml| idp.single_logout(&saml.application).build_request_url((&name, &index), id, now))
+            if let Some(url) = row
+                .saml
+                .and_then(|saml| idp.single_logout(&saml.application).build_request_url((&name, &index), id, now))
             {
                 return Ok(LogoutStep::Notify(url, row.client_name, self));
             }
         }
         Ok(LogoutStep::Finish(match self.end {
             LogoutDestination::At(url) => Some(url),
-            LogoutDestination::Answer(client, request, relay_state) => (find_client(read, realm, &client)?
-                .and_then(|client| client.row.saml))
-            .and_then(|saml| idp.single_logout(&saml.application).build_response_url((&request, &relay_state), id, now)),
+            LogoutDestination::Answer(client, request, relay_state) => {
+                (find_client(read, realm, &client)?.and_then(|client| client.row.saml)).and_then(|saml| {
+                    idp.single_logout(&saml.application).build_response_url((&request, &relay_state), id, now)
+                })
+            }
         }))
     }
 }

@@ -4,16 +4,16 @@
 //! request, so that login, second factors, the AUP, consent and scope policies work as for any client. The code goes
 //! not to the application but to one of Woad's own pages, which calls [`redeem`] to get the content of the assertion.
 
-mod attributes;
 mod assertion;
+mod attributes;
 pub mod logout;
 mod provider;
 mod request;
 
 pub use assertion::redeem;
-pub use provider::{store_key_if_absent, load_provider};
-pub use request::{PendingSamlRequest, SamlRequestError, begin_login, begin_idp_initiated_login};
-pub use woad_saml::{SamlError, LocalIdp, SamlKeyPairs, ReceivedMessage, AssertionContent, FailureStatus};
+pub use provider::{load_provider, store_key_if_absent};
+pub use request::{PendingSamlRequest, SamlRequestError, begin_idp_initiated_login, begin_login};
+pub use woad_saml::{AssertionContent, FailureStatus, LocalIdp, ReceivedMessage, SamlError, SamlKeyPairs};
 
 pub(crate) use provider::SamlKeys;
 

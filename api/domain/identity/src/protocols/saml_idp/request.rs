@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde::{Deserialize, Serialize};
 use url::form_urlencoded::Serializer;
-use woad_saml::{SamlError, ReceivedMessage, VerifiedAuthnRequest};
+use woad_saml::{ReceivedMessage, SamlError, VerifiedAuthnRequest};
 
 use super::SSO_PATH;
 use super::provider::endpoint_url_for;
@@ -105,12 +105,21 @@ fn build_authorization_url(
     if !client.row.redirect_uris.contains(&request.consumer) {
         return Ok(Err(SamlRequestError::UnknownConsumerUrl));
     }
-    let pending =
-        PendingSamlRequest { client: client.key.1.to_string(), request, relay_state: relay_state.to_owned(), came_ms: 0 };
-    let state =
-        continuation::sign(read, &client.key.0, ContinuationKind::SamlRequest, &serde_json::to_vec(&pending).unwrap_or_default())?;
+    let pending = PendingSamlRequest {
+        client: client.key.1.to_string(),
+        request,
+        relay_state: relay_state.to_owned(),
+        came_ms: 0,
+    };
+    let state = continuation::sign(
+        read,
+        &client.key.0,
+        ContinuationKind::SamlRequest,
+        &serde_json::to_vec(&pending).unwrap_or_default(),
+    )?;
     let VerifiedAuthnRequest { consumer, force, passive, contexts, .. } = &pending.request;
-    let needs_mfa = contexts.iter().any(|class| is_mfa_class(class)) && pending.select_authn_context(&[Amr::Password]).is_none();
+    let needs_mfa =
+        contexts.iter().any(|class| is_mfa_class(class)) && pending.select_authn_context(&[Amr::Password]).is_none();
     let query = Serializer::new(String::new())
         .extend_pairs([
             ("response_type", "code"),
@@ -129,13 +138,18 @@ fn build_authorization_url(
 ///
 /// # Errors
 /// Inner: see [`SamlRequestError`]. Outer: when storage fails.
-pub fn begin_login(read: &impl Read, realm: &StoredRecord<Realms>, received: &ReceivedMessage) -> Result<Result<String, SamlRequestError>, AbortError> {
+pub fn begin_login(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    received: &ReceivedMessage,
+) -> Result<Result<String, SamlRequestError>, AbortError> {
     let client = match find_sender(read, &realm.key, received)? {
         Ok(client) => client,
         Err(error) => return Ok(Err(error)),
     };
     let Some(saml) = &client.row.saml else { return Ok(Err(SamlRequestError::UnknownIssuer)) };
-    match saml.application.verify_authn_request(received, &endpoint_url_for(&realm.row, SSO_PATH), read.now().seconds()) {
+    match saml.application.verify_authn_request(received, &endpoint_url_for(&realm.row, SSO_PATH), read.now().seconds())
+    {
         Ok(request) => build_authorization_url(read, &client, request, &received.relay_state),
         Err(fault) => Ok(Err(fault.into())),
     }
@@ -156,6 +170,7 @@ pub fn begin_idp_initiated_login(
         return Ok(None);
     };
     let Some(saml) = &client.row.saml else { return Ok(None) };
-    let request = VerifiedAuthnRequest { consumer: saml.application.default_consumer.clone(), ..VerifiedAuthnRequest::default() };
+    let request =
+        VerifiedAuthnRequest { consumer: saml.application.default_consumer.clone(), ..VerifiedAuthnRequest::default() };
     Ok(build_authorization_url(read, &client, request, relay_state)?.ok())
 }

@@ -5,9 +5,9 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::fqan::Fqan;
 use super::record::Vos;
 use super::select::{FqanRequest, select};
+use crate::access_blocker::{self, AccessBlocker, AccessMethod, UserBlockedError};
 use crate::group;
 use crate::ids::UserId;
-use crate::access_blocker::{self, AccessBlocker, UserBlockedError, AccessMethod};
 use crate::user::{self, CertificateIdentity};
 
 /// The maximum number of bytes of all FQANs in a certificate, and likewise of all generic attributes. The certificate

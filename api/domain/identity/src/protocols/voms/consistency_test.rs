@@ -47,11 +47,13 @@ fn perform(fixture: &VoFixture, clock: &mut u64, operation: &Operation) {
     match *operation {
         Operation::Join { user, group, span: period } => {
             let at = |seconds| START.0 + (*clock + seconds) * 1000;
-            let period = period.map(|(from, duration)| MembershipPeriod { starts_ms: at(from), ends_ms: at(from + duration) });
+            let period =
+                period.map(|(from, duration)| MembershipPeriod { starts_ms: at(from), ends_ms: at(from + duration) });
             let by = Provenance::Administrator;
             // A membership that could never be in effect is rejected.
-            let _ =
-                fixture.transact(|tx| group::add_member(tx, &realm(), uid(user), gid(group_number(group)), period, by, &root()));
+            let _ = fixture.transact(|tx| {
+                group::add_member(tx, &realm(), uid(user), gid(group_number(group)), period, by, &root())
+            });
         }
         Operation::Leave { user, group } => fixture.leave(user, group_number(group)),
         Operation::Suspend { user, active } => {
@@ -71,7 +73,11 @@ fn token_groups(fixture: &VoFixture, user: u8) -> Option<(BTreeSet<String>, BTre
         reported.outcome.is_ok().then(|| reported.groups.into_iter().collect::<BTreeSet<_>>())
     };
     let by_name = (0..=GROUPS).map(|group| {
-        let name = fixture.store.with_view(|view| group::full_name(view, &realm(), gid(group_number(group)))).unwrap().unwrap();
+        let name = fixture
+            .store
+            .with_view(|view| group::full_name(view, &realm(), gid(group_number(group))))
+            .unwrap()
+            .unwrap();
         format!(" wlcg.groups:/{name}")
     });
     let (plain, all) = (groups("openid wlcg.groups")?, groups(&format!("openid{}", by_name.collect::<String>()))?);
@@ -118,7 +124,9 @@ fn check(fixture: &VoFixture, roles: &BTreeSet<String>) {
         });
         let (fqan, listed) = listed.unwrap();
         let requested = FqanRequest { fqans: vec![fqan.to_string()], ..FqanRequest::default() };
-        let holders = (1..=USERS).filter(|user| fixture.request_attributes(&format!("CN=Person {user}"), &requested).is_ok()).map(uid);
+        let holders = (1..=USERS)
+            .filter(|user| fixture.request_attributes(&format!("CN=Person {user}"), &requested).is_ok())
+            .map(uid);
         assert_eq!(listed, holders.collect::<Vec<_>>(), "{fqan}");
     }
 }

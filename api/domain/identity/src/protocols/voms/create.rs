@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use super::record::{Vo, VoByPort, Vos};
 use super::settings::{VoSettings, VoSettingsError};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, VoName};
 use crate::{TxResult, realm, reject};
 

@@ -2,12 +2,12 @@
 
 use raft_store_core::{AbortError, Read, Tx, TxDecision};
 use serde_json::Value;
-use woad_attribute_certificates::{SigningKeyError, X500Name, SigningKey};
+use woad_attribute_certificates::{SigningKey, SigningKeyError, X500Name};
 use zeroize::Zeroizing;
 
 use super::error::VoError;
 use super::record::{SignerSlot, VoSigner};
-use super::signer::{unseal_key, put_signer, get_signer};
+use super::signer::{get_signer, put_signer, unseal_key};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, VoName};
 use crate::{TxResult, reject};

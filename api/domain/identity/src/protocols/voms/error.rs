@@ -3,7 +3,7 @@
 use woad_attribute_certificates::SignerError;
 
 use super::settings::VoSettingsError;
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 
 /// An error from changing a VO or its signers.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -19,7 +19,11 @@ pub struct GroupExplanation {
 }
 
 /// Explains a user's current groups in a VO, sorted by full name.
-pub(crate) fn explain(read: &impl Read, vo: &StoredRecord<Vos>, user: UserId) -> Result<Vec<GroupExplanation>, AbortError> {
+pub(crate) fn explain(
+    read: &impl Read,
+    vo: &StoredRecord<Vos>,
+    user: UserId,
+) -> Result<Vec<GroupExplanation>, AbortError> {
     let (realm, name) = &vo.key;
     let explained = group::effective_groups(read, realm, user)?.into_iter().map(|group| GroupExplanation {
         fqan: Fqan::from_group(name, &vo.row, &group),

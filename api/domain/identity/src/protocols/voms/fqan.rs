@@ -95,8 +95,14 @@ impl Fqan {
     }
 
     /// Works like [`Self::from_group`], for a group with this full name and these labels.
-    pub(super) fn from_full_name(name: &VoName, vo: &Vo, full_name: &str, labels: &[Label]) -> Result<(Self, FqanKind), NoFqanReason> {
-        let has_label = |label_name: &str| labels.iter().any(|label| label.prefix.is_empty() && label.name == label_name);
+    pub(super) fn from_full_name(
+        name: &VoName,
+        vo: &Vo,
+        full_name: &str,
+        labels: &[Label],
+    ) -> Result<(Self, FqanKind), NoFqanReason> {
+        let has_label =
+            |label_name: &str| labels.iter().any(|label| label.prefix.is_empty() && label.name == label_name);
         let subpath = full_name.strip_prefix(name.as_str()).ok_or(NoFqanReason::OutsideVo)?;
         if !subpath.is_empty() && !subpath.starts_with('/') {
             return Err(NoFqanReason::OutsideVo);

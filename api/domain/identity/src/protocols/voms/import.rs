@@ -3,13 +3,15 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_attribute_certificates::{AttributeCertificateSigner, SignerError, SignerWarning, SigningKey, parse_pem_certificates};
+use woad_attribute_certificates::{
+    AttributeCertificateSigner, SignerError, SignerWarning, SigningKey, parse_pem_certificates,
+};
 use zeroize::Zeroizing;
 
 use super::error::VoError;
-use super::signer_info::SignerInfo;
 use super::record::{SignerSlot, VoSigner, VoSigners, Vos};
-use super::signer::{unseal_key, put_signer, get_signer};
+use super::signer::{get_signer, put_signer, unseal_key};
+use super::signer_info::SignerInfo;
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, VoName};
 use crate::{TxResult, reject};
@@ -72,9 +74,11 @@ pub fn import(
         Err(fault) => return reject(fault.into()),
     };
     let (subject, issuer) = (new.subject().to_openssl(), new.issuer().to_openssl());
-    let current = get_signer(tx, &vo, SignerSlot::Current)?.map(|stored| stored.row.certificate_info()).transpose()?.flatten();
+    let current =
+        get_signer(tx, &vo, SignerSlot::Current)?.map(|stored| stored.row.certificate_info()).transpose()?.flatten();
     // Sites compare these strings with their `.lsc` file.
-    let is_same = |current: SignerInfo| current.subject.to_openssl() == subject && current.issuer.to_openssl() == issuer;
+    let is_same =
+        |current: SignerInfo| current.subject.to_openssl() == subject && current.issuer.to_openssl() == issuer;
     let slot = if current.is_none_or(is_same) { SignerSlot::Current } else { SignerSlot::Next };
     let certificates = new.chain().to_vec();
     if get_signer(tx, &vo, slot)?.is_some_and(|existing| existing.row.certificates == certificates) {
@@ -96,7 +100,11 @@ type MatchedSigner = (AttributeCertificateSigner, Option<StoredRecord<VoSigners>
 
 /// Builds the signer from the files. Also returns the stored signer whose key matched, or `None` if the key came with
 /// the files.
-fn match_signer(read: &impl Read, vo: &StoredRecord<Vos>, files: &SignerFiles) -> Result<Result<MatchedSigner, VoError>, AbortError> {
+fn match_signer(
+    read: &impl Read,
+    vo: &StoredRecord<Vos>,
+    files: &SignerFiles,
+) -> Result<Result<MatchedSigner, VoError>, AbortError> {
     let build = |key| AttributeCertificateSigner::from_der(files.certificates.clone(), key);
     if let Some(supplied_key) = &files.key {
         let build = SigningKey::from_pkcs8(supplied_key).and_then(build);

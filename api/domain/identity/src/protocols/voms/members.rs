@@ -5,8 +5,8 @@ use woad_attribute_certificates::X500Name;
 
 use super::fqan::Fqan;
 use super::record::Vos;
-use crate::ids::UserId;
 use crate::access_blocker::{self, AccessMethod};
+use crate::ids::UserId;
 use crate::{group, realm, user};
 
 /// A user who is in a VO or one of its groups, or has one of its roles.
@@ -52,7 +52,11 @@ pub fn list_published_members(
     after: Option<UserId>,
     limit: usize,
 ) -> Result<Result<VoMemberListing, MemberListError>, AbortError> {
-    if vo.row.member_list { list_members(view, vo, filter, after, limit) } else { Ok(Err(MemberListError::NotPublished)) }
+    if vo.row.member_list {
+        list_members(view, vo, filter, after, limit)
+    } else {
+        Ok(Err(MemberListError::NotPublished))
+    }
 }
 
 /// Works like [`list_published_members`], regardless of the VO's settings.

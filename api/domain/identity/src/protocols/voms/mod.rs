@@ -6,19 +6,19 @@
 
 mod attributes;
 mod create;
+mod csr;
 mod error;
 mod explain;
 mod fqan;
-mod proxy_fqans;
 mod import;
 mod members;
-mod signer_info;
+mod proxy_fqans;
 mod record;
-mod csr;
 mod restore;
 mod select;
 mod settings;
 mod signer;
+mod signer_info;
 mod switch;
 mod update;
 
@@ -33,22 +33,22 @@ use raft_store_core::{AbortError, Read, StoredRecord, Table};
 
 pub use attributes::{VomsAttributes, VomsDenial, resolve_attributes};
 pub use create::{CreateVoError, MAX_VOS, create};
+pub use csr::{NewSignerKey, create_csr};
 pub use error::VoError;
 pub use explain::GroupExplanation;
 pub(crate) use explain::explain;
-pub use fqan::{Fqan, InvalidFqanError, FqanKind, NoFqanReason};
+pub use fqan::{Fqan, FqanKind, InvalidFqanError, NoFqanReason};
+pub use import::{SignerFiles, SignerImport, import};
+pub(crate) use members::list_members;
+pub use members::{MemberListError, VoMemberEntry, VoMemberListing, list_published_members};
 pub(crate) use proxy_fqans::groups_in_proxy;
 pub use proxy_fqans::proxy_fqans;
-pub use import::{SignerImport, SignerFiles, import};
-pub(crate) use members::list_members;
-pub use members::{VoMemberEntry, VoMemberListing, MemberListError, list_published_members};
-pub use signer_info::SignerInfo;
 pub use record::{AllVos, SignerSlot, Vo, VoByName, VoByPort, VoSigner, VoSigners, Vos};
-pub use csr::{NewSignerKey, create_csr};
 pub(crate) use restore::copy_latest_signers;
 pub use select::FqanRequest;
 pub use settings::{VoSettings, VoSettingsError, limits};
 pub use signer::{SignerCache, get_signer};
+pub use signer_info::SignerInfo;
 pub use switch::switch_signer;
 pub use update::{delete, update};
 

@@ -50,7 +50,12 @@ pub(crate) fn groups_in_proxy(
     Ok(names)
 }
 
-fn is_in_proxy(read: &impl Read, realm: &RealmId, group: &EffectiveGroup, held: &BTreeSet<Fqan>) -> Result<bool, AbortError> {
+fn is_in_proxy(
+    read: &impl Read,
+    realm: &RealmId,
+    group: &EffectiveGroup,
+    held: &BTreeSet<Fqan>,
+) -> Result<bool, AbortError> {
     let top = group.full_name.split('/').next().unwrap_or_default();
     let vo = match VoName::parse(top) {
         Ok(name) => super::get(read, realm, &name)?,

@@ -1,7 +1,8 @@
 //! The stored records of virtual organisations and their signers.
 
 use raft_store_core::{
-    AbortError, Index, IndexId, Key, KeyReader, KeyWriter, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, UniqueIndex,
+    AbortError, ClusterLevel, Index, IndexId, Key, KeyReader, KeyWriter, RecordSet, SetAccessPath, SetId, Table,
+    TableId, UniqueIndex,
 };
 
 use crate::ids::{RealmId, VoName};

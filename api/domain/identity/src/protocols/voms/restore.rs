@@ -7,7 +7,11 @@ use super::signer::get_signer;
 use crate::ids::{RealmId, VoName};
 
 /// Gives the VOs of a realm their signers from the last state. Returns the VOs whose signers changed.
-pub(crate) fn copy_latest_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<Vec<VoName>, AbortError> {
+pub(crate) fn copy_latest_signers(
+    tx: &mut Tx<'_>,
+    last: &impl Read,
+    realm: &RealmId,
+) -> Result<Vec<VoName>, AbortError> {
     let mut changed = Vec::new();
     for vo in super::list(tx)?.into_iter().filter(|vo| vo.key.0 == *realm) {
         // A VO that was deleted after the restore point comes back with the signer that it had at that point.

@@ -38,7 +38,8 @@ pub(super) fn select<'a>(user_fqans: &'a [(Fqan, FqanKind)], request: &FqanReque
         }
         matching.for_each(&mut add);
     }
-    let kinds: &[FqanKind] = if request.all { &[FqanKind::Compulsory, FqanKind::Optional, FqanKind::Role] } else { &[FqanKind::Compulsory] };
+    let kinds: &[FqanKind] =
+        if request.all { &[FqanKind::Compulsory, FqanKind::Optional, FqanKind::Role] } else { &[FqanKind::Compulsory] };
     for kind in kinds {
         user_fqans.iter().filter(|(_, fqan_kind)| fqan_kind == kind).for_each(|(fqan, _)| add(fqan));
     }

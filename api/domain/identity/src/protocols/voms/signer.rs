@@ -14,7 +14,11 @@ use crate::ids::{RealmId, VoName};
 ///
 /// # Errors
 /// When storage fails.
-pub fn get_signer(read: &impl Read, vo: &StoredRecord<Vos>, slot: SignerSlot) -> Result<Option<StoredRecord<VoSigners>>, AbortError> {
+pub fn get_signer(
+    read: &impl Read,
+    vo: &StoredRecord<Vos>,
+    slot: SignerSlot,
+) -> Result<Option<StoredRecord<VoSigners>>, AbortError> {
     read.get::<VoSigners>(&(vo.key.0.clone(), vo.key.1.clone(), slot))
 }
 
@@ -25,8 +29,12 @@ pub(super) fn unseal_key(read: &impl Read, stored: &StoredRecord<VoSigners>) -> 
 }
 
 /// Loads a signer that has its certificate.
-pub(super) fn load_signer(read: &impl Read, stored: &StoredRecord<VoSigners>) -> Result<AttributeCertificateSigner, AbortError> {
-    AttributeCertificateSigner::from_der(stored.row.certificates.clone(), unseal_key(read, stored)?).map_err(|_| AbortError::corrupt("signer of a VO"))
+pub(super) fn load_signer(
+    read: &impl Read,
+    stored: &StoredRecord<VoSigners>,
+) -> Result<AttributeCertificateSigner, AbortError> {
+    AttributeCertificateSigner::from_der(stored.row.certificates.clone(), unseal_key(read, stored)?)
+        .map_err(|_| AbortError::corrupt("signer of a VO"))
 }
 
 /// Writes a signer with this key to a slot.
@@ -58,7 +66,11 @@ impl SignerCache {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn current(&self, read: &impl Read, vo: &StoredRecord<Vos>) -> Result<Option<Arc<AttributeCertificateSigner>>, AbortError> {
+    pub fn current(
+        &self,
+        read: &impl Read,
+        vo: &StoredRecord<Vos>,
+    ) -> Result<Option<Arc<AttributeCertificateSigner>>, AbortError> {
         let Some(stored) = get_signer(read, vo, SignerSlot::Current)? else { return Ok(None) };
         if let Some((revision, cached)) = self.0.read().get(&vo.key)
             && *revision == stored.revision

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::error::VoError;
 use super::record::{SignerSlot, VoSigner, VoSigners};
-use super::signer::{unseal_key, put_signer, load_signer, get_signer};
+use super::signer::{get_signer, load_signer, put_signer, unseal_key};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, VoName};
 use crate::{TxResult, reject};

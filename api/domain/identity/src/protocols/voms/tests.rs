@@ -3,12 +3,12 @@
 use proptest::prelude::*;
 use prost::Message as _;
 use raft_store_core::apply::ApplyPosition;
-use raft_store_core::{Batch, Kv as _, ClusterLevel, StoreError, StoredRecord};
+use raft_store_core::{Batch, ClusterLevel, Kv as _, StoreError, StoredRecord};
 
 use super::*;
 use crate::access::Caller;
 use crate::golden::{compare, hex};
-use crate::group::{self, NewGroup, MembershipPeriod};
+use crate::group::{self, MembershipPeriod, NewGroup};
 use crate::testing::{START, TestRealm, root, vo as realm};
 use crate::token::JwtProfile;
 use crate::token::testing::{TokenFixture, gid, uid};
@@ -67,7 +67,11 @@ impl VoFixture {
         self.store.with_view(|view| get(view, &realm(), &vo_name("cms"))).unwrap().unwrap()
     }
 
-    pub(super) fn request_attributes(&self, subject: &str, request: &FqanRequest) -> Result<VomsAttributes, VomsDenial> {
+    pub(super) fn request_attributes(
+        &self,
+        subject: &str,
+        request: &FqanRequest,
+    ) -> Result<VomsAttributes, VomsDenial> {
         let (vo, holder) = (self.vo(), CertificateIdentity::from_names(subject, "CN=CA").unwrap());
         self.store.with_view(|view| resolve_attributes(view, &vo, &holder, request)).unwrap()
     }
@@ -75,7 +79,10 @@ impl VoFixture {
     /// Returns Alice's FQANs in the short form on one line, or the denial message.
     fn issued_fqans(&self, fqans: &str, all: bool, order: &str) -> String {
         let split = |text: &str| text.split_whitespace().map(str::to_owned).collect();
-        match self.request_attributes("CN=Alice,O=Lab", &FqanRequest { fqans: split(fqans), all, order: split(order), proxy_fqans: None }) {
+        match self.request_attributes(
+            "CN=Alice,O=Lab",
+            &FqanRequest { fqans: split(fqans), all, order: split(order), proxy_fqans: None },
+        ) {
             Ok(issued) => issued.fqans.join(" ").replace("/Role=NULL", "").replace("/Capability=NULL", ""),
             Err(denial) => denial.to_string(),
         }
@@ -177,7 +184,8 @@ fn fqans_are_long_unless_the_vo_uses_the_short_form() {
     let mut vo = fixture.vo();
     vo.row.short_fqans = true;
     let alice = CertificateIdentity::from_names("CN=Alice,O=Lab", "CN=CA").unwrap();
-    let issued = fixture.store.with_view(|view| resolve_attributes(view, &vo, &alice, &request)).unwrap().unwrap().fqans;
+    let issued =
+        fixture.store.with_view(|view| resolve_attributes(view, &vo, &alice, &request)).unwrap().unwrap().fqans;
     assert_eq!(issued, ["/cms/prod/Role=pilot", "/cms", "/cms/prod"]);
 }
 
@@ -217,12 +225,17 @@ fn unknown_and_blocked_users_are_denied_with_messages_that_clients_know() {
     let fixture = VoFixture::new();
     fixture.add_user(2, "ben");
     fixture.add_certificate(2, "CN=Ben");
-    let fetch = |subject: &str| fixture.request_attributes(subject, &FqanRequest::default()).map_err(|denial| denial.to_string());
+    let fetch = |subject: &str| {
+        fixture.request_attributes(subject, &FqanRequest::default()).map_err(|denial| denial.to_string())
+    };
     let unknown = |subject: &str| Err(format!("User unknown to this VO: '{subject}' (issued by 'CN=CA')"));
     assert_eq!(fetch("CN=Nobody").map(drop), unknown("CN=Nobody"));
     assert_eq!(fetch("CN=Ben").map(drop), unknown("CN=Ben"), "in the realm, but not in the VO");
     let other = CertificateIdentity::from_names("CN=Alice,O=Lab", "CN=Other CA").unwrap();
-    let denial = fixture.store.with_view(|view| resolve_attributes(view, &fixture.vo(), &other, &FqanRequest::default())).unwrap();
+    let denial = fixture
+        .store
+        .with_view(|view| resolve_attributes(view, &fixture.vo(), &other, &FqanRequest::default()))
+        .unwrap();
     assert!(matches!(denial, Err(VomsDenial::UnknownUser { .. })), "a subject counts with its issuer alone");
 
     let inactive = Err("User 'CN=Alice,O=Lab, CN=CA' is not active.".to_owned());
@@ -273,7 +286,9 @@ fn attributes_too_large_for_a_handshake_are_omitted_and_counted() {
     let of = fixture.0.realm();
     fixture.transact(|tx| user::update(tx, &of, uid(1), &patch, None, Provenance::Administrator, &root())).unwrap();
     let last = format!("/cms/79{long}");
-    let issued = fixture.request_attributes("CN=Alice,O=Lab", &FqanRequest { fqans: vec![last.clone()], ..FqanRequest::default() }).unwrap();
+    let issued = fixture
+        .request_attributes("CN=Alice,O=Lab", &FqanRequest { fqans: vec![last.clone()], ..FqanRequest::default() })
+        .unwrap();
     assert!(issued.fqans[0].starts_with(&last), "what was asked for stays");
     let bytes: usize = issued.fqans.iter().map(String::len).sum();
     assert!(bytes <= super::attributes::MAX_BYTES && bytes > super::attributes::MAX_BYTES - 300);
@@ -325,7 +340,12 @@ fn only_operators_create_vos_and_only_at_the_required_cluster_level() {
     world.store.kv().write(Batch { writes: vec![first.to_write_op()] }).unwrap();
     let done = world.store.run(|tx| create(tx, &realm(), &vo_name("x"), &VoSettings::new(HOST, 1), &root()));
     assert!(matches!(done, Err(StoreError::LevelTooLow(_))), "{done:?}");
-    assert!(world.store.with_view(|view| Ok(list(view)?.is_empty() && find_by_name(view, &vo_name("x"))?.is_none())).unwrap());
+    assert!(
+        world
+            .store
+            .with_view(|view| Ok(list(view)?.is_empty() && find_by_name(view, &vo_name("x"))?.is_none()))
+            .unwrap()
+    );
 }
 
 #[test]
@@ -389,7 +409,9 @@ fn members_are_listed_with_subjects_in_grid_map_form() {
         assert_eq!(page(none, None, 9), Err(MemberListError::FqanNotFound), "{none}");
     }
     let mut vo = fixture.vo();
-    let list = |vo: &StoredRecord<Vos>| fixture.store.with_view(|view| list_published_members(view, vo, None, None, 9)).unwrap().map(drop);
+    let list = |vo: &StoredRecord<Vos>| {
+        fixture.store.with_view(|view| list_published_members(view, vo, None, None, 9)).unwrap().map(drop)
+    };
     assert_eq!(list(&vo), Err(MemberListError::NotPublished));
     vo.row.member_list = true;
     assert_eq!(list(&vo), Ok(()));

@@ -7,7 +7,7 @@ use super::create::settings_for_audit;
 use super::error::VoError;
 use super::record::{SignerSlot, VoSigners, Vos};
 use super::settings::VoSettings;
-use super::signer::{load_signer, get_signer};
+use super::signer::{get_signer, load_signer};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, VoName};
 use crate::{TxResult, reject};
@@ -41,7 +41,8 @@ pub fn update(
     let now = tx.now();
     if new.host != old.host
         && let Some(current) = get_signer(tx, &vo, SignerSlot::Current)?
-        && let Err(error) = load_signer(tx, &current)?.validate(&new.host, i64::try_from(now.seconds()).unwrap_or(i64::MAX))
+        && let Err(error) =
+            load_signer(tx, &current)?.validate(&new.host, i64::try_from(now.seconds()).unwrap_or(i64::MAX))
     {
         return reject(error.into());
     }

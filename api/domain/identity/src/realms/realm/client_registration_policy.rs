@@ -34,7 +34,7 @@ impl ClientRegistrationPolicy {
     }
 
     /// Returns the number stored in records. Zero, the value in records that predate the setting, is [`Self::Users`].
-    pub(super) const fn to_stored(self) -> i32 {
+    pub(super) const fn stored(self) -> i32 {
         match self {
             Self::Users => 0,
             Self::Nobody => 1,
@@ -43,6 +43,6 @@ impl ClientRegistrationPolicy {
     }
 
     pub(super) fn from_stored(value: i32) -> Result<Self, AbortError> {
-        Self::ALL.into_iter().find(|policy| policy.to_stored() == value).ok_or_else(|| AbortError::corrupt("registrants"))
+        Self::ALL.into_iter().find(|policy| policy.stored() == value).ok_or_else(|| AbortError::corrupt("registrants"))
     }
 }

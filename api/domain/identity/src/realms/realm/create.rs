@@ -9,7 +9,7 @@ use super::record::{Realm, RealmByHost, RealmByIssuer, Realms};
 use super::secrets::{self, CLIENT_SECRET_KEY_LEN};
 use super::settings::{SettingError, Settings};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::keys::{self, GeneratedKey, KeyState, SigningAlg};
 use crate::text::{self, InvalidTextError};
@@ -152,7 +152,7 @@ fn validate(new: &NewRealm, keys: &[GeneratedKey]) -> Result<(), CreateRealmErro
         return Err(CreateRealmError::IssuerHostMissing);
     }
     let hosts: Vec<String> = new.hosts.iter().map(|host| host.as_str().to_owned()).collect();
-    if let Some(error) = new.settings.fault().or_else(|| new.settings.find_host_error(&hosts)) {
+    if let Some(error) = new.settings.find_limit_error().or_else(|| new.settings.find_host_error(&hosts)) {
         return Err(CreateRealmError::InvalidSetting(error));
     }
     let one_per_alg = SigningAlg::REQUIRED.iter().all(|alg| keys.iter().filter(|key| key.alg == *alg).count() == 1);

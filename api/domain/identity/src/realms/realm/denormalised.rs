@@ -27,7 +27,8 @@ pub(crate) fn set_path_scopes(tx: &mut Tx<'_>, realm: &RealmId, path_scopes: Vec
     if stored.row.path_scopes == path_scopes {
         return Ok(());
     }
-    tx.put::<Realms>(realm.clone(), Realm { path_scopes, ..stored.row })?.map_err(|_| AbortError::corrupt("realm index"))
+    tx.put::<Realms>(realm.clone(), Realm { path_scopes, ..stored.row })?
+        .map_err(|_| AbortError::corrupt("realm index"))
 }
 
 fn set_alg_enabled(tx: &mut Tx<'_>, realm: &RealmId, alg: IdTokenAlg, is_enabled: bool) -> Result<(), AbortError> {

@@ -87,7 +87,9 @@ impl EditableFields {
             [] => Ok(Self::default()),
             [name] if name.eq_ignore_ascii_case(NONE_KEYWORD) => Ok(Self(Vec::new())),
             names => {
-                let field = |name: &&str| EditableField::parse(name).ok_or_else(|| InvalidEditableFieldError((*name).to_owned()));
+                let field = |name: &&str| {
+                    EditableField::parse(name).ok_or_else(|| InvalidEditableFieldError((*name).to_owned()))
+                };
                 names.iter().map(field).collect::<Result<_, _>>().map(Self)
             }
         }

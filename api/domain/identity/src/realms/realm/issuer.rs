@@ -114,7 +114,7 @@ mod tests {
 
     #[test]
     fn invalid_issuers_are_rejected() {
-        use InvalidIssuerError::{ExtraComponents, NotAUrl, NotHttps, InvalidPath};
+        use InvalidIssuerError::{ExtraComponents, InvalidPath, NotAUrl, NotHttps};
         for (bad, expected) in [
             ("", NotAUrl),
             ("iam.example.org", NotAUrl),

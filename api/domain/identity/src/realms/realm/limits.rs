@@ -14,7 +14,7 @@ use crate::client::registration::is_offerable;
 use crate::group::GroupList;
 use crate::scope::ScopeList;
 use crate::user::validation;
-use crate::{openid_federation, email_template};
+use crate::{email_template, openid_federation};
 
 /// The maximum number of bytes in a password pattern, which is compiled whenever a password is set.
 const MAX_PATTERN_BYTES: usize = 512;
@@ -43,13 +43,15 @@ pub(super) const fn any<T>(_: &T, _: &Settings) -> ValidationResult {
 }
 
 /// Accepts a number from `min` to `max`.
-pub(super) fn within<T: Copy + Default + Display + PartialOrd>(min: T, max: T) -> impl Fn(&T, &Settings) -> ValidationResult {
+pub(super) fn within<T: Copy + Default + Display + PartialOrd>(
+    min: T,
+    max: T,
+) -> impl Fn(&T, &Settings) -> ValidationResult {
     move |value, _| {
         if (min..=max).contains(value) {
             return Ok(());
         }
-        let range =
-            if min == T::default() { format!("at most {max}") } else { format!("between {min} and {max}") };
+        let range = if min == T::default() { format!("at most {max}") } else { format!("between {min} and {max}") };
         Err(format!("{range}, not {value}"))
     }
 }
@@ -80,7 +82,10 @@ pub(super) fn email_address(address: &str, _: &Settings) -> ValidationResult {
 }
 
 pub(super) fn language(tag: &str, _: &Settings) -> ValidationResult {
-    require(tag.is_empty() || email_template::is_language(tag), "a language code of two or three letters, such as en or de")
+    require(
+        tag.is_empty() || email_template::is_language(tag),
+        "a language code of two or three letters, such as en or de",
+    )
 }
 
 pub(super) fn registration_scopes(scopes: &str, _: &Settings) -> ValidationResult {
@@ -95,7 +100,8 @@ pub(super) fn domain_name(name: &str, _: &Settings) -> ValidationResult {
 }
 
 pub(super) fn scim_include(list: &str, _: &Settings) -> ValidationResult {
-    let expected = "a space-separated list of authorities, managed-groups, attribute:NAME, label:NAME or label:PREFIX/NAME";
+    let expected =
+        "a space-separated list of authorities, managed-groups, attribute:NAME, label:NAME or label:PREFIX/NAME";
     require(list.len() <= MAX_SCIM_INCLUDE_BYTES && ScimInclude::parse(list).is_ok(), expected)
 }
 
@@ -110,12 +116,18 @@ pub(super) fn bounded_text(text: &str, _: &Settings) -> ValidationResult {
 }
 
 pub(super) fn anchors(text: &str, _: &Settings) -> ValidationResult {
-    require(text.is_empty() || openid_federation::TrustAnchor::parse_all(text).is_some(), openid_federation::TRUST_ANCHORS_FORMAT)
+    require(
+        text.is_empty() || openid_federation::TrustAnchor::parse_all(text).is_some(),
+        openid_federation::TRUST_ANCHORS_FORMAT,
+    )
 }
 
 pub(super) fn entity_ids(text: &str, settings: &Settings) -> ValidationResult {
-    require(text.split_whitespace().all(openid_federation::is_entity_id), "a space-separated list of https URLs without a query")
-        .and(bounded_text(text, settings))
+    require(
+        text.split_whitespace().all(openid_federation::is_entity_id),
+        "a space-separated list of https URLs without a query",
+    )
+    .and(bounded_text(text, settings))
 }
 
 pub(super) fn trust_marks(text: &str, settings: &Settings) -> ValidationResult {
@@ -127,7 +139,10 @@ pub(super) fn trust_marks(text: &str, settings: &Settings) -> ValidationResult {
 pub(super) fn groups(max: usize) -> impl Fn(&str, &Settings) -> ValidationResult {
     move |names, _| {
         let is_valid = names.len() <= MAX_LIST_BYTES && GroupList::parse(names).is_ok_and(|list| list.len() <= max);
-        require(is_valid, &format!("a comma-separated list of at most {max} groups, by full name or id: cms, cms/analysis"))
+        require(
+            is_valid,
+            &format!("a comma-separated list of at most {max} groups, by full name or id: cms, cms/analysis"),
+        )
     }
 }
 
@@ -160,7 +175,11 @@ pub(crate) fn compile_pattern(text: &str) -> Option<regex::Regex> {
         return None;
     }
     let compiled = |text: &str| {
-        RegexBuilder::new(text).size_limit(MAX_COMPILED_PATTERN_BYTES).dfa_size_limit(MAX_COMPILED_PATTERN_BYTES).build().ok()
+        RegexBuilder::new(text)
+            .size_limit(MAX_COMPILED_PATTERN_BYTES)
+            .dfa_size_limit(MAX_COMPILED_PATTERN_BYTES)
+            .build()
+            .ok()
     };
     // Compile it without the anchors first: `a)|(b` is not a valid expression, but would become one between them.
     compiled(text)?;

@@ -30,7 +30,7 @@ impl MfaRequirement {
         }
     }
 
-    pub(super) const fn to_stored(self) -> i32 {
+    pub(super) const fn stored(self) -> i32 {
         match self {
             Self::Nobody => 0,
             Self::Administrators => 1,
@@ -40,6 +40,9 @@ impl MfaRequirement {
     }
 
     pub(super) fn from_stored(value: i32) -> Result<Self, AbortError> {
-        Self::ALL.into_iter().find(|requirement| requirement.to_stored() == value).ok_or_else(|| AbortError::corrupt("MFA requirement"))
+        Self::ALL
+            .into_iter()
+            .find(|requirement| requirement.stored() == value)
+            .ok_or_else(|| AbortError::corrupt("MFA requirement"))
     }
 }

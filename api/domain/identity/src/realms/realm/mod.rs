@@ -1,18 +1,18 @@
 //! Realms. One cluster serves many organisations, each with its own issuer, host names, keys and settings.
 
-mod registration_mode;
+mod client_registration_policy;
 mod create;
-mod editable_fields;
 mod denormalised;
+mod editable_fields;
 mod host;
 mod issuer;
 pub(crate) mod limits;
 mod logo;
+mod mfa_requirement;
 mod profile_fields;
 mod record;
-mod client_registration_policy;
+mod registration_mode;
 mod scim_include;
-mod mfa_requirement;
 pub mod secrets;
 mod setting_type;
 mod settings;
@@ -25,22 +25,24 @@ mod update_test;
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-pub use registration_mode::RegistrationMode;
+pub use client_registration_policy::ClientRegistrationPolicy;
 pub use create::{CreateRealmError, MAX_HOSTS, NewRealm, create};
 pub use editable_fields::{EditableField, EditableFields, InvalidEditableFieldError};
 pub use host::{HostName, InvalidHostError};
 pub use issuer::{InvalidIssuerError, Issuer};
-pub use logo::{Logo, LogoError, Logos, MAX_LOGO_BYTES, MAX_LOGO_SIDE, validate as check_logo, get_logo};
-pub use profile_fields::{InvalidProfileFieldError, FieldRequirement, ProfileField, ProfileFields};
-pub use record::{AllRealms, Realm, RealmByHost, RealmByIssuer, RealmNotBefore, RealmSettings, Realms};
-pub use client_registration_policy::ClientRegistrationPolicy;
-pub use scim_include::{ScimInclude, InvalidScimIncludeError};
+pub use logo::{Logo, LogoError, Logos, MAX_LOGO_BYTES, MAX_LOGO_SIDE, get_logo, validate as check_logo};
 pub use mfa_requirement::MfaRequirement;
+pub use profile_fields::{FieldRequirement, InvalidProfileFieldError, ProfileField, ProfileFields};
+pub use record::{AllRealms, Realm, RealmByHost, RealmByIssuer, RealmNotBefore, RealmSettings, Realms};
+pub use registration_mode::RegistrationMode;
+pub use scim_include::{InvalidScimIncludeError, ScimInclude};
 pub use setting_type::SettingType;
 pub use settings::{SettingError, Settings, SettingsPatch};
 pub use update::{RealmPatch, UpdateRealmError, update};
 
-pub(crate) use denormalised::{add as add_id_token_alg, record_id_token_alg, remove as remove_id_token_alg, set_path_scopes};
+pub(crate) use denormalised::{
+    add as add_id_token_alg, record_id_token_alg, remove as remove_id_token_alg, set_path_scopes,
+};
 
 use crate::ids::RealmId;
 

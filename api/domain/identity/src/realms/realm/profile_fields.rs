@@ -2,7 +2,7 @@
 //! the setting `profile_fields`.
 
 use super::record::Realm;
-use crate::user::{PostalAddress, Attribute, InvalidUserError, Phone, Provenance, User, UserPatch};
+use crate::user::{Attribute, InvalidUserError, Phone, PostalAddress, Provenance, User, UserPatch};
 
 /// The maximum number of fields that a realm can list. Each appears on the registration form.
 const MAX_FIELDS: usize = 30;
@@ -84,12 +84,13 @@ impl ProfileField {
     /// Returns the field with this name. Only attribute names are case-sensitive.
     #[must_use]
     pub fn parse(name: &str) -> Option<Self> {
-        let standard = Self::USUAL.iter().find(|field| field.name().eq_ignore_ascii_case(name));
+        let standard = Self::STANDARD.iter().find(|field| field.name().eq_ignore_ascii_case(name));
         let attribute = || {
             let (kind, name) = name.split_at_checked(ATTRIBUTE_PREFIX.len())?;
             let attribute = Attribute { name: name.to_owned(), ..Attribute::default() };
             let valid = crate::user::check_attributes(&[attribute]).is_ok();
-            (kind.eq_ignore_ascii_case(ATTRIBUTE_PREFIX) && valid).then(|| Self::Attribute(format!("{ATTRIBUTE_PREFIX}{name}")))
+            (kind.eq_ignore_ascii_case(ATTRIBUTE_PREFIX) && valid)
+                .then(|| Self::Attribute(format!("{ATTRIBUTE_PREFIX}{name}")))
         };
         standard.cloned().or_else(attribute)
     }
@@ -139,8 +140,10 @@ impl Default for ProfileFields {
 
 /// The error for an entry that lacks a valid field name or requirement.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("invalid entry `{0}`: expected a form such as affiliation=mandatory, phone=optional, \
-    attribute:orcid=mandatory or notes=hidden")]
+#[error(
+    "invalid entry `{0}`: expected a form such as affiliation=mandatory, phone=optional, \
+    attribute:orcid=mandatory or notes=hidden"
+)]
 pub struct InvalidProfileFieldError(pub String);
 
 impl ProfileFields {
@@ -155,7 +158,10 @@ impl ProfileFields {
         for entry in text.split(|c: char| c.is_whitespace() || c == ',').filter(|entry| !entry.is_empty()) {
             let invalid = || InvalidProfileFieldError(entry.to_owned());
             let (name, requirement) = entry.split_once('=').ok_or_else(invalid)?;
-            let requirement = FieldRequirement::ALL.into_iter().find(|one| one.name().eq_ignore_ascii_case(requirement)).ok_or_else(invalid)?;
+            let requirement = FieldRequirement::ALL
+                .into_iter()
+                .find(|one| one.name().eq_ignore_ascii_case(requirement))
+                .ok_or_else(invalid)?;
             let name = match name.to_ascii_lowercase().as_str() {
                 "notes" => {
                     all.notes = requirement;
@@ -182,7 +188,10 @@ impl ProfileFields {
 
     /// Iterates over the fields that are not hidden, in the order of the setting.
     pub fn iter(&self) -> impl Iterator<Item = (&ProfileField, FieldRequirement)> {
-        self.fields.iter().map(|(field, requirement)| (field, *requirement)).filter(|(_, requirement)| *requirement != FieldRequirement::Hidden)
+        self.fields
+            .iter()
+            .map(|(field, requirement)| (field, *requirement))
+            .filter(|(_, requirement)| *requirement != FieldRequirement::Hidden)
     }
 
     /// Returns whether applicants must say why they want to join. The notes belong to the registration request, not to
@@ -261,7 +270,8 @@ mod tests {
     fn realm_lists_the_fields_it_requests() {
         let text = "affiliation=mandatory, Phone=OPTIONAL title=hidden\tattribute:orcid=mandatory notes=hidden";
         let fields = ProfileFields::parse(text).unwrap();
-        let requested: Vec<(&str, &str)> = fields.iter().map(|(field, requirement)| (field.name(), requirement.name())).collect();
+        let requested: Vec<(&str, &str)> =
+            fields.iter().map(|(field, requirement)| (field.name(), requirement.name())).collect();
         assert_eq!(requested, [("affiliation", "mandatory"), ("phone", "optional"), ("attribute:orcid", "mandatory")]);
         assert_eq!((fields.notes(), fields.certificate()), (FieldRequirement::Hidden, FieldRequirement::Hidden));
         let standard = ProfileFields::parse(" ").unwrap();
@@ -280,11 +290,12 @@ mod tests {
 
     #[test]
     fn filled_in_fields_are_no_longer_missing() {
-        let all: Vec<String> = ProfileField::USUAL.iter().map(|field| format!("{}=mandatory", field.name())).collect();
+        let all: Vec<String> =
+            ProfileField::STANDARD.iter().map(|field| format!("{}=mandatory", field.name())).collect();
         let fields = ProfileFields::parse(&format!("{} attribute:orcid=mandatory", all.join(" "))).unwrap();
         let mut user = User::default();
         let missing = fields.missing(&user);
-        assert_eq!(missing.len(), ProfileField::USUAL.len() + 1);
+        assert_eq!(missing.len(), ProfileField::STANDARD.len() + 1);
         let mut patch = UserPatch::default();
         for field in &missing {
             let value = match field {

@@ -1,16 +1,18 @@
 //! The stored record of a realm.
 
-use raft_store_core::{AbortError, Index, IndexId, Marker, MarkerId, RecordSet, SetId, Table, TableId, SetAccessPath, UniqueIndex};
+use raft_store_core::{
+    AbortError, Index, IndexId, Marker, MarkerId, RecordSet, SetAccessPath, SetId, Table, TableId, UniqueIndex,
+};
 
-use super::registration_mode::RegistrationMode;
 use super::client_registration_policy::ClientRegistrationPolicy;
-use super::scim_include::ScimInclude;
 use super::mfa_requirement::MfaRequirement;
+use super::registration_mode::RegistrationMode;
+use super::scim_include::ScimInclude;
 use super::setting_type::SettingType;
+use crate::aup::AupTerms;
 use crate::client::IdTokenAlg;
 use crate::ids::RealmId;
 use crate::keys::SigningAlg;
-use crate::aup::AupTerms;
 use crate::tables;
 use crate::token::JwtProfile;
 

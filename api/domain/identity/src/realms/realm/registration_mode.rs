@@ -27,7 +27,7 @@ impl RegistrationMode {
         }
     }
 
-    pub(super) const fn to_stored(self) -> i32 {
+    pub(super) const fn stored(self) -> i32 {
         match self {
             Self::Off => 0,
             Self::Approval => 1,
@@ -36,6 +36,6 @@ impl RegistrationMode {
     }
 
     pub(super) fn from_stored(value: i32) -> Result<Self, AbortError> {
-        Self::ALL.into_iter().find(|mode| mode.to_stored() == value).ok_or_else(|| AbortError::corrupt("admission"))
+        Self::ALL.into_iter().find(|mode| mode.stored() == value).ok_or_else(|| AbortError::corrupt("admission"))
     }
 }

@@ -2,9 +2,9 @@
 
 use raft_store_core::AbortError;
 
-use super::registration_mode::RegistrationMode;
 use super::client_registration_policy::ClientRegistrationPolicy;
 use super::mfa_requirement::MfaRequirement;
+use super::registration_mode::RegistrationMode;
 use crate::keys::SigningAlg;
 use crate::token::JwtProfile;
 

@@ -5,15 +5,16 @@ use raft_store_core::{AbortError, ClusterLevel};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::registration_mode::RegistrationMode;
+use super::client_registration_policy::ClientRegistrationPolicy;
 use super::host::HostName;
 use super::limits::{
-    anchors, any, domain_name, editable_fields, entity_ids, groups, language, email_address, web_url, password_pattern,
-    profile_fields, registration_scopes, scim_include, trust_marks, up_to, urn, within, bounded_text, zero_or_within,
+    anchors, any, bounded_text, domain_name, editable_fields, email_address, entity_ids, groups, language,
+    password_pattern, profile_fields, registration_scopes, scim_include, trust_marks, up_to, urn, web_url, within,
+    zero_or_within,
 };
-use super::record::Realm;
-use super::client_registration_policy::ClientRegistrationPolicy;
 use super::mfa_requirement::MfaRequirement;
+use super::record::Realm;
+use super::registration_mode::RegistrationMode;
 use super::setting_type::SettingType;
 use crate::access::Permission;
 use crate::json::given;
@@ -64,7 +65,7 @@ macro_rules! declare {
 
         impl From<&Settings> for SettingsPatch {
             fn from(settings: &Settings) -> Self {
-                Self { $($name: Some(settings.$name.to_named()),)* }
+                Self { $($name: Some(settings.$name.to_api()),)* }
             }
         }
 
@@ -81,7 +82,7 @@ macro_rules! declare {
                 Ok(Settings {
                     $($name: match &self.$name {
                         Some(named) => <$type>::from_api(named)
-                            .map_err(|must| SettingError { name: stringify!($name), must })?,
+                            .map_err(|expected| SettingError { name: stringify!($name), expected })?,
                         None => settings.$name,
                     },)*
                 })
@@ -91,8 +92,8 @@ macro_rules! declare {
         impl Settings {
             /// Returns the error of the first setting that is outside its limits.
             pub(super) fn find_limit_error(&self) -> Option<SettingError> {
-                $(if let Err(must) = $limits(&self.$name, self) {
-                    return Some(SettingError { name: stringify!($name), must });
+                $(if let Err(expected) = $limits(&self.$name, self) {
+                    return Some(SettingError { name: stringify!($name), expected });
                 })*
                 None
             }
@@ -147,18 +148,18 @@ impl Settings {
     /// would lose it.
     pub(super) fn find_level_error(&self, level: ClusterLevel) -> Option<SettingError> {
         if level < ClusterLevel(2) && !matches!(self.default_profile, JwtProfile::Iam | JwtProfile::Wlcg) {
-            let must = "iam or wlcg until the cluster's upgrade is finalised".to_owned();
-            return Some(SettingError { name: "default_profile", expected: must });
+            let expected = "iam or wlcg until the cluster's upgrade is finalised".to_owned();
+            return Some(SettingError { name: "default_profile", expected });
         }
-        let must = || "left out until the cluster's upgrade is finalised".to_owned();
-        self.too_new(level).map(|name| SettingError { name, expected: must() })
+        let expected = || "left out until the cluster's upgrade is finalised".to_owned();
+        self.find_too_new(level).map(|name| SettingError { name, expected: expected() })
     }
 
     /// Returns the error of the first setting that does not match the realm's host names.
     pub(super) fn find_host_error(&self, hosts: &[String]) -> Option<SettingError> {
         let named = self.certificate_host.is_empty() || hosts.contains(&self.certificate_host);
-        let must = || format!("one of the realm's host names: {}", hosts.join(", "));
-        (!named).then(|| SettingError { name: "certificate_host", expected: must() })
+        let expected = || format!("one of the realm's host names: {}", hosts.join(", "));
+        (!named).then(|| SettingError { name: "certificate_host", expected: expected() })
     }
 }
 
@@ -168,7 +169,7 @@ impl SettingsPatch {
     /// # Errors
     /// When a setting has an unknown name as its value.
     pub fn apply_to(&self, settings: Settings) -> Result<Settings, SettingError> {
-        let mut settings = self.read_over(settings)?;
+        let mut settings = self.merge_into(settings)?;
         // Normalise it like the realm's host names.
         if let Ok(host) = HostName::parse(&settings.certificate_host) {
             host.as_str().clone_into(&mut settings.certificate_host);

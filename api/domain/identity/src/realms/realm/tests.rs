@@ -27,7 +27,9 @@ fn new_realm_signs_with_an_algorithm_that_its_verifiers_support() {
             default_profile: default_profile.map(str::to_owned),
             ..SettingsPatch::default()
         };
-        Settings::for_new_realm(&patch).map(|settings| settings.access_token_alg.name()).map_err(|error| error.to_string())
+        Settings::for_new_realm(&patch)
+            .map(|settings| settings.access_token_alg.name())
+            .map_err(|error| error.to_string())
     };
     assert_eq!((alg(None, None), alg(None, Some("iam"))), (Ok("ES256"), Ok("ES256")));
     assert_eq!(alg(None, Some("wlcg")), Ok("RS256"));
@@ -39,7 +41,8 @@ fn new_realm_signs_with_an_algorithm_that_its_verifiers_support() {
 fn one_cluster_serves_several_issuers() {
     let fixture = TestRealm::new();
     create_realm(&fixture, &new_realm("atlas")).unwrap();
-    let ids: Vec<String> = fixture.store.with_view(|view| list(view)).unwrap().iter().map(|r| r.key.to_string()).collect();
+    let ids: Vec<String> =
+        fixture.store.with_view(|view| list(view)).unwrap().iter().map(|r| r.key.to_string()).collect();
     assert_eq!(ids, ["atlas", "vo"]);
 }
 
@@ -72,7 +75,10 @@ fn invalid_realms_are_rejected() {
         error_for(&|realm| realm.hosts = vec![HostName::parse("else.example.org").unwrap()]),
         CreateRealmError::IssuerHostMissing
     );
-    assert!(matches!(error_for(&|realm| realm.display_name = "a\u{202e}b".into()), CreateRealmError::InvalidDisplayName(_)));
+    assert!(matches!(
+        error_for(&|realm| realm.display_name = "a\u{202e}b".into()),
+        CreateRealmError::InvalidDisplayName(_)
+    ));
     assert_eq!(
         error_for(&|realm| realm.settings.grace_ms = 60_001).to_string(),
         "grace_ms must be at most 60000, not 60001"

@@ -9,7 +9,7 @@ use super::logo::{self, LogoError};
 use super::record::{Realm, Realms};
 use super::settings::{SettingError, SettingsPatch};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::references::settings::bind_realm;
 use crate::text::{self, InvalidTextError};
@@ -33,7 +33,7 @@ impl RealmPatch {
     /// and its users; `woad_settings::realm_settings!` specifies the permission for each setting.
     #[must_use]
     pub fn required_permission(&self) -> Permission {
-        if self.hosts.is_some() { Permission::Operate } else { self.settings.right() }
+        if self.hosts.is_some() { Permission::Operate } else { self.settings.required_permission() }
     }
 }
 
@@ -76,9 +76,11 @@ impl ClassifiedError for UpdateRealmError {
             Self::RevisionMismatch => (ErrorClass::Stale, "changed"),
             Self::HostTaken => (ErrorClass::AlreadyExists, "host-taken"),
             Self::LocksOutAdministrators => (ErrorClass::Conflict, "last-administrator"),
-            Self::InvalidDisplayName(_) | Self::InvalidLogo(_) | Self::InvalidSetting(_) | Self::InvalidHosts | Self::IssuerHostMissing => {
-                (ErrorClass::Invalid, "invalid-realm")
-            }
+            Self::InvalidDisplayName(_)
+            | Self::InvalidLogo(_)
+            | Self::InvalidSetting(_)
+            | Self::InvalidHosts
+            | Self::IssuerHostMissing => (ErrorClass::Invalid, "invalid-realm"),
         }
     }
 }
@@ -129,8 +131,10 @@ pub fn update(
         Ok(settings) => settings,
         Err(fault) => return reject(UpdateRealmError::InvalidSetting(fault)),
     };
-    if let Some(fault) =
-        settings.fault().or_else(|| settings.find_host_error(&row.hosts)).or_else(|| settings.find_level_error(tx.level()))
+    if let Some(fault) = settings
+        .find_limit_error()
+        .or_else(|| settings.find_host_error(&row.hosts))
+        .or_else(|| settings.find_level_error(tx.level()))
     {
         return reject(UpdateRealmError::InvalidSetting(fault));
     }
@@ -179,7 +183,10 @@ fn check_mfa_rules(
         let (_, unknown) = row.second_factor_groups().resolve(tx, &before.key)?;
         if let Some(word) = unknown.first() {
             let must = format!("a list of existing groups, but {word} does not exist");
-            return Ok(Err(UpdateRealmError::InvalidSetting(SettingError { name: "second_factor_groups", expected: must })));
+            return Ok(Err(UpdateRealmError::InvalidSetting(SettingError {
+                name: "second_factor_groups",
+                expected: must,
+            })));
         }
     }
     let has_changed = row.second_factor_for != before.row.second_factor_for

@@ -1,6 +1,6 @@
 use prost::Message;
 use raft_store_core::{ClusterLevel, Revision, StoredRecord};
-use woad_settings::{REALM_SETTINGS, FieldType};
+use woad_settings::{FieldType, REALM_SETTINGS};
 
 use super::*;
 use crate::golden::{compare, hex};
@@ -230,7 +230,8 @@ fn host_names_can_be_replaced_but_must_include_the_issuer_host() {
     let with_port = format!("{own}:8444");
     let changed = patch_realm(&fixture, &hosts(&[&own, &with_port])).unwrap();
     assert_eq!(changed.row.hosts, [own.clone(), with_port.clone()]);
-    let found = |host: &str| fixture.store.with_view(|view| find_by_host(view, &HostName::parse(host).unwrap())).unwrap();
+    let found =
+        |host: &str| fixture.store.with_view(|view| find_by_host(view, &HostName::parse(host).unwrap())).unwrap();
     assert_eq!(found(&with_port).unwrap().key, vo());
     assert_eq!(patch_realm(&fixture, &hosts(&[&with_port])), Err(UpdateRealmError::IssuerHostMissing));
     for bad in [&[][..], &[&own, &own]] {

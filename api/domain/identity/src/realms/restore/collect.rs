@@ -6,13 +6,13 @@ use std::sync::Arc;
 use raft_store_core::{AbortError, Read, Revision, Timestamp, View};
 use serde_json::Value;
 
-use super::compare::{LostAccess, find_invalidated_invitations, is_invitation_invalidated, find_losses};
+use super::compare::{LostAccess, find_invalidated_invitations, find_losses, is_invitation_invalidated};
 use super::distrust::PasswordReset;
 use super::kind::{self, RevocationKind};
-use super::repeat::{is_role_deleted, removals_to_repeat, lost_includes};
+use super::repeat::{is_role_deleted, lost_includes, removals_to_repeat};
 use super::restriction::{AuditedChange, ChangeHistories};
+use super::revocation::{Revocation, RevocationTarget, Revocations};
 use super::user_tokens::{self, SideEffectCollector};
-use super::revocation::{RevocationTarget, Revocation, Revocations};
 use crate::app_role::RoleAssignments;
 use crate::client::registration::ClientOwners;
 use crate::event::{AuditActor, AuditEventBody};
@@ -146,7 +146,8 @@ impl<'a> RevocationCollector<'a> {
                 author,
                 timestamp: event.stamp,
                 end_ms: 0,
-                position: u32::try_from(self.revocations.len()).map_err(|_| AbortError::corrupt("too many audit events"))?,
+                position: u32::try_from(self.revocations.len())
+                    .map_err(|_| AbortError::corrupt("too many audit events"))?,
                 reinstates: is_regrant,
                 in_effect: false,
                 implied: false,
@@ -155,7 +156,13 @@ impl<'a> RevocationCollector<'a> {
                 let end = body.changes.get("end_time_ms").and_then(Value::as_u64);
                 revocation.end_ms = end.map_or(u64::MAX, |end| end.max(1));
             }
-            if matches!(kind, RevocationKind::Role | RevocationKind::GroupRole | RevocationKind::AppRole | RevocationKind::GroupAppRole) {
+            if matches!(
+                kind,
+                RevocationKind::Role
+                    | RevocationKind::GroupRole
+                    | RevocationKind::AppRole
+                    | RevocationKind::GroupAppRole
+            ) {
                 // Zero means that the role was granted permanently, or revoked.
                 let end = body.changes.get("ends_ms").and_then(Value::as_u64).unwrap_or_default();
                 revocation.end_ms = if is_regrant && end == 0 { u64::MAX } else { end };
@@ -170,7 +177,12 @@ impl<'a> RevocationCollector<'a> {
 
     /// Returns whether an event changes anything that exists at the restore point. Also records whether a new expiry of
     /// an account or role is earlier than the old one.
-    fn is_relevant(&self, revocation: &mut Revocation, realm: Option<&RealmId>, event: &AuditEventBody<'_>) -> Result<bool, AbortError> {
+    fn is_relevant(
+        &self,
+        revocation: &mut Revocation,
+        realm: Option<&RealmId>,
+        event: &AuditEventBody<'_>,
+    ) -> Result<bool, AbortError> {
         let (past, last) = (self.past, self.last);
         if let RevocationTarget::Event(number) = revocation.object {
             return Ok(number <= past.audit_head(&revocation.realm)?.count);
@@ -195,7 +207,9 @@ impl<'a> RevocationCollector<'a> {
             }
             RevocationTarget::Client(id) => {
                 let client = client::get(past, realm, id)?;
-                client.is_some_and(|client| revocation.reinstates || revocation.kind != RevocationKind::ClientSuspension || client.row.active)
+                client.is_some_and(|client| {
+                    revocation.reinstates || revocation.kind != RevocationKind::ClientSuspension || client.row.active
+                })
             }
             RevocationTarget::Approval(target) => user::get(past, realm, target.0)?.is_some(),
             // An authorization code that was used twice need not have a refresh token.
@@ -208,18 +222,23 @@ impl<'a> RevocationCollector<'a> {
                     && last.get::<RevokedTokens>(&(realm.clone(), jti.clone()))?.is_some()
             }
             RevocationTarget::Role(target) => {
-                let ends_ms = past.get::<RoleGrants>(&(realm.clone(), target.0, target.1))?.map(|held| held.row.ends_ms);
+                let ends_ms =
+                    past.get::<RoleGrants>(&(realm.clone(), target.0, target.1))?.map(|held| held.row.ends_ms);
                 is_role_event_relevant(revocation, ends_ms)
             }
             RevocationTarget::AppRole(target) => {
-                let ends_ms =
-                    past.get::<RoleAssignments>(&(realm.clone(), target.0, target.1.clone()))?.map(|held| held.row.ends_ms);
+                let ends_ms = past
+                    .get::<RoleAssignments>(&(realm.clone(), target.0, target.1.clone()))?
+                    .map(|held| held.row.ends_ms);
                 is_role_event_relevant(revocation, ends_ms)
             }
             RevocationTarget::Member(target) => !removals_to_repeat(past, last, realm, target)?.is_empty(),
-            RevocationTarget::Manager(target) => revocation.reinstates || past.get::<GroupManagers>(&(realm.clone(), target.0, target.1))?.is_some(),
+            RevocationTarget::Manager(target) => {
+                revocation.reinstates || past.get::<GroupManagers>(&(realm.clone(), target.0, target.1))?.is_some()
+            }
             RevocationTarget::Owner(target) => {
-                revocation.reinstates || past.get::<ClientOwners>(&(realm.clone(), target.1.clone(), target.0))?.is_some()
+                revocation.reinstates
+                    || past.get::<ClientOwners>(&(realm.clone(), target.1.clone(), target.0))?.is_some()
             }
             RevocationTarget::RoleDefinition(role) if revocation.kind == RevocationKind::AppRoleDeletion => {
                 is_role_deleted(past, last, realm, role)?
@@ -283,12 +302,14 @@ impl<'a> RevocationCollector<'a> {
         let name = self.resolve_realm(realm.as_str())?.0;
         // Prefer an event to the comparison, because it also identifies the author.
         let in_realm = self.revocations.iter().filter(|revocation| revocation.realm == name);
-        let latest: BTreeMap<_, bool> = in_realm.map(|revocation| ((revocation.kind, revocation.object.clone()), !revocation.reinstates)).collect();
+        let latest: BTreeMap<_, bool> =
+            in_realm.map(|revocation| ((revocation.kind, revocation.object.clone()), !revocation.reinstates)).collect();
         let touched: BTreeSet<RevocationTarget> = latest.keys().map(|(_, object)| object.clone()).collect();
         for loss in losses {
             let has_event = latest.get(&(loss.kind, loss.object.clone())).is_some_and(|is_revocation| *is_revocation);
             // Many events also revoke tokens.
-            let is_implied = matches!(loss.kind, RevocationKind::UserTokens | RevocationKind::ClientTokens) && touched.contains(&loss.object);
+            let is_implied = matches!(loss.kind, RevocationKind::UserTokens | RevocationKind::ClientTokens)
+                && touched.contains(&loss.object);
             if !has_event && !is_implied {
                 self.add_without_event(realm, loss)?;
             }
@@ -296,7 +317,11 @@ impl<'a> RevocationCollector<'a> {
         Ok(())
     }
 
-    fn add_without_event(&mut self, realm: &RealmId, LostAccess { kind, object, end_ms }: LostAccess) -> Result<(), AbortError> {
+    fn add_without_event(
+        &mut self,
+        realm: &RealmId,
+        LostAccess { kind, object, end_ms }: LostAccess,
+    ) -> Result<(), AbortError> {
         let (realm, author) = (self.resolve_realm(realm.as_str())?.0, self.intern_author("unknown"));
         self.revocations.push(Revocation {
             kind,
@@ -334,11 +359,17 @@ impl<'a> RevocationCollector<'a> {
                 }
                 let now = keys::get(self.last, &realm.key, &key.key.1)?;
                 if now.map(|key| key.row.state()).transpose()?.is_none_or(is_retired) {
-                    let loss = LostAccess { kind: RevocationKind::SigningKey, object: RevocationTarget::Key(key.key.1), end_ms: 0 };
+                    let loss = LostAccess {
+                        kind: RevocationKind::SigningKey,
+                        object: RevocationTarget::Key(key.key.1),
+                        end_ms: 0,
+                    };
                     self.add_without_event(&realm.key, loss)?;
                 }
             }
-            for user in user_tokens::find_unexplained_revocations((self.past, self.last), &realm.key, &self.revocations)? {
+            for user in
+                user_tokens::find_unexplained_revocations((self.past, self.last), &realm.key, &self.revocations)?
+            {
                 self.add_without_event(
                     &realm.key,
                     LostAccess { kind: RevocationKind::UserTokens, object: RevocationTarget::User(user), end_ms: 0 },

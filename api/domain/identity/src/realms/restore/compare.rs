@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use raft_store_core::{AbortError, Key, Read as _, StoredRecord, Table, View};
 
 use super::kind::RevocationKind;
-use super::repeat::{is_role_deleted, has_lost_identity, lost_includes};
+use super::repeat::{has_lost_identity, is_role_deleted, lost_includes};
 use super::revocation::RevocationTarget;
 use crate::app_role::{RoleAssignments, RoleCatalogues, RoleName};
 use crate::client::registration::ClientOwners;
@@ -18,8 +18,8 @@ use crate::realm::RealmNotBefore;
 use crate::refresh::RefreshFamilies;
 use crate::role::{RoleGrants, RoleHolder};
 use crate::token::revoked::RevokedTokens;
-use crate::token::{ConsentNotBefore, RevokedGrants, Jti};
-use crate::user::{self, UserStatus, User, UserNotBefore, Users};
+use crate::token::{ConsentNotBefore, Jti, RevokedGrants};
+use crate::user::{self, User, UserNotBefore, UserStatus, Users};
 use crate::{client, erasure, factor, invitation};
 
 /// The number of rows read at a time.
@@ -53,7 +53,12 @@ fn for_each_record<T: Table>(
 }
 
 /// Adds the access that a realm's clients have lost.
-fn add_client_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId, found: &mut Vec<LostAccess>) -> Result<(), AbortError> {
+fn add_client_losses(
+    past: &View<'_>,
+    last: &View<'_>,
+    realm: &RealmId,
+    found: &mut Vec<LostAccess>,
+) -> Result<(), AbortError> {
     let point = Some(past.revision());
     for_each_record::<Clients>(past, realm, |StoredRecord { key, row: before, .. }| {
         let lost = |kind| lost_access(kind, RevocationTarget::Client(key.1.clone()));
@@ -168,7 +173,11 @@ pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> 
 
 /// Returns the application roles that were deleted or now include fewer roles, and the owners who were removed, for
 /// clients that still exist.
-fn find_definition_and_owner_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<LostAccess>, AbortError> {
+fn find_definition_and_owner_losses(
+    past: &View<'_>,
+    last: &View<'_>,
+    realm: &RealmId,
+) -> Result<Vec<LostAccess>, AbortError> {
     let mut found = Vec::new();
     for_each_record::<RoleCatalogues>(past, realm, |StoredRecord { key: (_, application), row, .. }| {
         if let Ok(id) = ClientId::parse(&application)
@@ -178,9 +187,15 @@ fn find_definition_and_owner_losses(past: &View<'_>, last: &View<'_>, realm: &Re
         }
         for role in row.roles.keys().map(|name| RoleName::from_stored(&application, name)) {
             if is_role_deleted(past, last, realm, &role)? {
-                found.push(lost_access(RevocationKind::AppRoleDeletion, RevocationTarget::RoleDefinition(Box::new(role))));
+                found.push(lost_access(
+                    RevocationKind::AppRoleDeletion,
+                    RevocationTarget::RoleDefinition(Box::new(role)),
+                ));
             } else if !lost_includes(past, last, realm, &role)?.is_empty() {
-                found.push(lost_access(RevocationKind::AppRoleIncludes, RevocationTarget::RoleDefinition(Box::new(role))));
+                found.push(lost_access(
+                    RevocationKind::AppRoleIncludes,
+                    RevocationTarget::RoleDefinition(Box::new(role)),
+                ));
             }
         }
         Ok(())
@@ -209,7 +224,11 @@ pub(super) fn is_invitation_invalidated(
 }
 
 /// Returns all invitations of a realm whose links were revoked, used or replaced.
-pub(super) fn find_invalidated_invitations(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<LostAccess>, AbortError> {
+pub(super) fn find_invalidated_invitations(
+    past: &View<'_>,
+    last: &View<'_>,
+    realm: &RealmId,
+) -> Result<Vec<LostAccess>, AbortError> {
     let mut found = Vec::new();
     for StoredRecord { key: (_, id), .. } in invitation::list(past, realm)? {
         if is_invitation_invalidated(past, last, realm, id)? {
@@ -249,7 +268,12 @@ fn add_app_role_losses(
 
 /// Returns the memberships that were removed from a group, although the group and the user still exist and the
 /// membership has not expired.
-fn find_membership_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Vec<LostAccess>, AbortError> {
+fn find_membership_losses(
+    past: &View<'_>,
+    last: &View<'_>,
+    realm: &RealmId,
+    group: GroupId,
+) -> Result<Vec<LostAccess>, AbortError> {
     let at = (realm.clone(), group);
     let mut found = Vec::new();
     if last.get::<Groups>(&at)?.is_none() {

@@ -2,7 +2,10 @@
 
 use raft_store_core::{Read as _, Tx, TxDecision};
 
-use super::testing::{begin_restore, find_revocations, hash_password, has_password, count_by_kind, plan_restore, fork_restore_point, repeat_all, restore, sync_operator, setup};
+use super::testing::{
+    begin_restore, count_by_kind, find_revocations, fork_restore_point, has_password, hash_password, plan_restore,
+    repeat_all, restore, setup, sync_operator,
+};
 use super::*;
 use crate::authorize::testing::{ANNA, FlowFixture};
 use crate::client::{self, AuthMethod, ClientPatch, ClientSecret, RevocationScope};
@@ -37,14 +40,18 @@ fn new_password_secret_and_key_work_and_old_ones_are_rejected() {
     let past = fork_restore_point(&last);
     last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password("fresh"), &root())).unwrap();
     let secret = ClientSecret::from_random(&[2; 64]);
-    last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root())).unwrap();
+    last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root()))
+        .unwrap();
     set_key_state(&last, "es1", KeyState::Published);
     let key = new_key("es2");
     last.commit(|tx| crate::keys::store(tx, &vo(), &key, KeyState::Active).unwrap().unwrap());
     set_key_state(&last, "es1", KeyState::Retired);
 
     let all = find_revocations(&past, &last);
-    assert_eq!(count_by_kind(&all), [(RevocationKind::Password, 1), (RevocationKind::ClientSecret, 1), (RevocationKind::SigningKey, 1)]);
+    assert_eq!(
+        count_by_kind(&all),
+        [(RevocationKind::Password, 1), (RevocationKind::ClientSecret, 1), (RevocationKind::SigningKey, 1)]
+    );
     let new = begin_restore(&past, 1);
     assert!(new.is_active(&old_key_token) && has_password(&new, ANNA, "leaked"));
     assert_eq!(repeat_all(&new, &last, &all), 3);
@@ -85,7 +92,8 @@ fn client_authenticates_with_its_latest_credentials() {
     last.transact(|tx| client::delete(tx, &vo(), &id("robot"), &root())).unwrap();
     last.add_client("robot", "openid", ClientPatch::default());
     let secret = ClientSecret::from_random(&[2; 64]);
-    last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root())).unwrap();
+    last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root()))
+        .unwrap();
     let new = begin_restore(&past, 1);
     repeat_all(&new, &last, &find_revocations(&past, &last));
     let login = |secret| new.authenticate_client("robot", Some(secret), AuthMethod::ClientSecretBasic);
@@ -143,7 +151,10 @@ fn credentials_changed_by_an_excluded_author_are_not_copied() {
     let secrets = [2, 3].map(|byte| ClientSecret::from_random(&[byte; 64]));
     for (caller, password, secret) in [(root(), "fresh", &secrets[0]), (sync_operator(), "planted", &secrets[1])] {
         last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password(password), &caller)).unwrap();
-        last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), secret, RevocationScope::SecretOnly, &caller)).unwrap();
+        last.transact(|tx| {
+            client::rotate_secret(tx, &vo(), &id("robot"), secret, RevocationScope::SecretOnly, &caller)
+        })
+        .unwrap();
     }
     let mut withdrawals = find_revocations(&past, &last);
     withdrawals.without_author("sync").unwrap();
@@ -170,10 +181,13 @@ fn excluded_author_cannot_plant_a_credential_through_a_link_or_a_recreated_clien
     create_user(&last, ANNA, "anna", Some(&hash_password("old")));
     let past = fork_restore_point(&last);
     let (hash, lifetime) = (TokenHash::digest(b"link"), std::time::Duration::from_secs(60));
-    last.transact(|tx| link::create(tx, &vo(), ANNA, LinkKind::FirstAdministrator, (hash, lifetime), &sync_operator())).unwrap();
-    last.transact(|tx| link::redeem(tx, &vo(), &hash, &hash_password("planted"), &Caller::anonymous(None, "r2"))).unwrap();
+    last.transact(|tx| link::create(tx, &vo(), ANNA, LinkKind::FirstAdministrator, (hash, lifetime), &sync_operator()))
+        .unwrap();
+    last.transact(|tx| link::redeem(tx, &vo(), &hash, &hash_password("planted"), &Caller::anonymous(None, "r2")))
+        .unwrap();
     let secret = ClientSecret::from_random(&[2; 64]);
-    last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root())).unwrap();
+    last.transact(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, RevocationScope::SecretOnly, &root()))
+        .unwrap();
     last.transact(|tx| client::delete(tx, &vo(), &id("robot"), &sync_operator())).unwrap();
     // The recreated client has the secret `SECRET`.
     last.add_client("robot", "openid", ClientPatch::default());
@@ -192,7 +206,8 @@ fn password_is_not_copied_if_an_excluded_author_linked_an_account_to_the_user() 
     let past = fork_restore_point(&last);
     let (issuer, subject) = ("https://idp.example".to_owned(), "intruder".to_owned());
     let account = LinkedIdentity { kind: LinkedIdentity::OIDC, issuer, subject, ..LinkedIdentity::default() };
-    last.transact(|tx| user::link_identity(tx, &vo(), ANNA, &account, Provenance::Administrator, &sync_operator())).unwrap();
+    last.transact(|tx| user::link_identity(tx, &vo(), ANNA, &account, Provenance::Administrator, &sync_operator()))
+        .unwrap();
     last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password("planted"), &root())).unwrap();
 
     let mut withdrawals = find_revocations(&past, &last);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use super::kind::RevocationKind;
-use super::revocation::{RevocationTarget, Revocation};
+use super::revocation::{Revocation, RevocationTarget};
 use crate::event::AuditEventBody;
 use crate::ids::UserId;
 
@@ -41,16 +41,30 @@ impl DistrustedCredentials {
         for revocation in revocations {
             match revocation.kind {
                 // It is not known who recreated a client with the same ID.
-                RevocationKind::ClientDeletion => self.add(&[RevocationKind::ClientDeletion, RevocationKind::ClientSecret], &revocation.realm, &revocation.object),
+                RevocationKind::ClientDeletion => self.add(
+                    &[RevocationKind::ClientDeletion, RevocationKind::ClientSecret],
+                    &revocation.realm,
+                    &revocation.object,
+                ),
                 _ if *revocation.author != *author => {}
                 // With the password, the author could add a second factor in the user's name.
-                RevocationKind::Password => self.add(&[RevocationKind::Password, RevocationKind::Factors], &revocation.realm, &revocation.object),
-                RevocationKind::Factors | RevocationKind::ClientSecret => self.add(&[revocation.kind], &revocation.realm, &revocation.object),
+                RevocationKind::Password => self.add(
+                    &[RevocationKind::Password, RevocationKind::Factors],
+                    &revocation.realm,
+                    &revocation.object,
+                ),
+                RevocationKind::Factors | RevocationKind::ClientSecret => {
+                    self.add(&[revocation.kind], &revocation.realm, &revocation.object)
+                }
                 _ => {}
             }
         }
         for reset in resets.iter().filter(|reset| *reset.author == *author) {
-            self.add(&[RevocationKind::Password, RevocationKind::Factors], &reset.realm, &RevocationTarget::User(reset.user));
+            self.add(
+                &[RevocationKind::Password, RevocationKind::Factors],
+                &reset.realm,
+                &RevocationTarget::User(reset.user),
+            );
         }
     }
 
@@ -60,6 +74,7 @@ impl DistrustedCredentials {
 
     /// Returns whether reapplying this revocation would copy a distrusted credential.
     pub(super) fn contains(&self, revocation: &Revocation) -> bool {
-        !self.0.is_empty() && self.0.contains(&(revocation.kind, Arc::clone(&revocation.realm), revocation.object.clone()))
+        !self.0.is_empty()
+            && self.0.contains(&(revocation.kind, Arc::clone(&revocation.realm), revocation.object.clone()))
     }
 }

@@ -127,7 +127,8 @@ impl<'a> EndDateScanner<'a> {
         let now = self.past.now().0;
         if let Some(users) = self.users.next_page(self.past)? {
             let deleting = UserStatus::Deleting.to_stored();
-            let expiring = users.into_iter().filter(|stored| stored.row.end_time_ms > now && stored.row.status != deleting);
+            let expiring =
+                users.into_iter().filter(|stored| stored.row.end_time_ms > now && stored.row.status != deleting);
             self.pending.extend(expiring.map(|stored| {
                 FutureEndDate::new(ExpiringRecord::Account {
                     end_ms: stored.row.end_time_ms,
@@ -182,7 +183,12 @@ fn hold_membership(tx: &mut Tx<'_>, stored: &StoredRecord<Memberships>, extended
     store_held_date(tx, stored.key.clone(), stored.row.ends_ms, extended_ms)
 }
 
-fn store_held_date(tx: &mut Tx<'_>, key: (RealmId, UserId, GroupId), end_ms: u64, extended_ms: u64) -> Result<bool, AbortError> {
+fn store_held_date(
+    tx: &mut Tx<'_>,
+    key: (RealmId, UserId, GroupId),
+    end_ms: u64,
+    extended_ms: u64,
+) -> Result<bool, AbortError> {
     record(tx, "held_end_date.hold", &key, end_ms, &Caller::system())?;
     let held_ms = tx.now().0;
     // Cannot fail with `Taken`: the table has no unique index.

@@ -12,8 +12,8 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
 use super::held_end_date::{HeldEndDates, delete_held_date, record};
 use super::role_ends::HeldRoleEnds;
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
-use crate::group::{self, MembershipError, Membership, Memberships, ROOT, MembershipPeriod};
+use crate::domain_error::{ClassifiedError, ErrorClass};
+use crate::group::{self, Membership, MembershipError, MembershipPeriod, Memberships, ROOT};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::user::{self, Provenance, UserStatusError};
 use crate::{TxResult, reject};
@@ -47,7 +47,11 @@ impl ClassifiedError for HeldEndDateError {
 ///
 /// # Errors
 /// Inner error: see [`HeldEndDateError`]. Nothing is written in that case.
-pub fn apply_held_end_date(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Caller) -> TxResult<bool, HeldEndDateError> {
+pub fn apply_held_end_date(
+    tx: &mut Tx<'_>,
+    key: &(RealmId, UserId, GroupId),
+    caller: &Caller,
+) -> TxResult<bool, HeldEndDateError> {
     let (realm, user, group) = (&key.0, key.1, key.2);
     access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(held) = tx.get::<HeldEndDates>(key)? else { return reject(HeldEndDateError::NotHeld) };
@@ -77,7 +81,10 @@ pub struct HeldEndDateStatus {
 }
 
 /// Returns the current status of the account or membership of a held date.
-pub(crate) fn held_end_date_status(read: &impl Read, held: &StoredRecord<HeldEndDates>) -> Result<HeldEndDateStatus, AbortError> {
+pub(crate) fn held_end_date_status(
+    read: &impl Read,
+    held: &StoredRecord<HeldEndDates>,
+) -> Result<HeldEndDateStatus, AbortError> {
     let (realm, user, group) = &held.key;
     Ok(if *group == ROOT {
         let current_end_ms = user::get(read, realm, *user)?.map(|user| user.row.end_time_ms);
@@ -110,7 +117,11 @@ fn end_membership(
 ///
 /// # Errors
 /// Inner error: [`HeldEndDateError::NotHeld`].
-pub fn drop_held_end_date(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Caller) -> TxResult<(), HeldEndDateError> {
+pub fn drop_held_end_date(
+    tx: &mut Tx<'_>,
+    key: &(RealmId, UserId, GroupId),
+    caller: &Caller,
+) -> TxResult<(), HeldEndDateError> {
     access::authorize(tx, &key.0, caller, Permission::Administer)?;
     let Some(held) = tx.get::<HeldEndDates>(key)? else { return reject(HeldEndDateError::NotHeld) };
     delete_held_date(tx, &held, caller)?;

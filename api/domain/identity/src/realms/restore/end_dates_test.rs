@@ -4,7 +4,7 @@ use raft_store_core::{Read, TxDecision};
 
 use super::testing::{begin_restore, fork_restore_point};
 use super::*;
-use crate::group::{self, NewGroup, ROOT, MembershipPeriod};
+use crate::group::{self, MembershipPeriod, NewGroup, ROOT};
 use crate::ids::{RealmId, UserId};
 use crate::session::testing::create_user;
 use crate::testing::{TestRealm, root, vo};
@@ -43,7 +43,8 @@ fn setup() -> TestRealm {
 }
 
 fn held_dates(fixture: &TestRealm) -> Vec<(GroupId, u64)> {
-    let all = fixture.store.with_view(|view| end_dates::list_held_end_dates(view, (&vo(), Some(ANNA)), None, 10)).unwrap();
+    let all =
+        fixture.store.with_view(|view| end_dates::list_held_end_dates(view, (&vo(), Some(ANNA)), None, 10)).unwrap();
     all.iter().map(|held| (held.key.2, held.row.end_ms)).collect()
 }
 
@@ -51,7 +52,8 @@ fn held_dates(fixture: &TestRealm) -> Vec<(GroupId, u64)> {
 fn restore_and_hold(past: &TestRealm, days: u64) -> TestRealm {
     let new = begin_restore(past, 1);
     new.advance_seconds(days * DAY);
-    let hold = |step: Vec<FutureEndDate>| new.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)).unwrap();
+    let hold =
+        |step: Vec<FutureEndDate>| new.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)).unwrap();
     let moved = past.store.with_view(|past| {
         let (mut dates, mut moved) = (EndDateScanner::new(past), 0);
         while let Some(step) = dates.next_step()? {
@@ -124,9 +126,9 @@ fn longer_audit_retention_is_kept() {
         let past = fork_restore_point(&last);
         keep(later);
         let new = begin_restore(&past, 1);
-        let kept = last
-            .store
-            .with_view(|last| Ok(new.store.run(|tx| keep_longer_retention(tx, last, &chain).map(TxDecision::Commit)).unwrap()));
+        let kept = last.store.with_view(|last| {
+            Ok(new.store.run(|tx| keep_longer_retention(tx, last, &chain).map(TxDecision::Commit)).unwrap())
+        });
         assert_eq!(kept, Ok(expected != at_restore_point));
         let days = new.store.with_view(|view| audit::load_verification_info(view, &chain)).unwrap().keep_days;
         assert_eq!(days, expected, "{at_restore_point:?} {later:?}");
@@ -145,7 +147,9 @@ fn end_date_set_after_the_restore_is_kept() {
 
 fn join_group(fixture: &TestRealm, group: GroupId, ends_ms: u64) {
     let period = Some(MembershipPeriod { starts_ms: 0, ends_ms });
-    fixture.transact(|tx| group::add_member(tx, &vo(), ANNA, group, period, Provenance::Administrator, &root())).unwrap();
+    fixture
+        .transact(|tx| group::add_member(tx, &vo(), ANNA, group, period, Provenance::Administrator, &root()))
+        .unwrap();
 }
 
 fn join_new_subgroup(fixture: &TestRealm, id: GroupId, parent: GroupId, ends_ms: u64) {

@@ -6,7 +6,7 @@ use raft_store_core::{AbortError, View};
 use serde::Serialize;
 
 use super::lifecycle::OnExtract;
-use super::{ExtractScope, RevocationKind, RevocationTarget, RestorePlan, Revocation};
+use super::{ExtractScope, RestorePlan, Revocation, RevocationKind, RevocationTarget};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables::LIFECYCLES;
 use crate::{group, realm};
@@ -90,7 +90,11 @@ pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<Lat
 }
 
 /// Returns the entries for a revocation: one for each of its groups, and none if it cannot affect an extract.
-fn describe_revocation(past: &View<'_>, revocation: &Revocation, repeated: bool) -> Result<Vec<LaterRestriction>, AbortError> {
+fn describe_revocation(
+    past: &View<'_>,
+    revocation: &Revocation,
+    repeated: bool,
+) -> Result<Vec<LaterRestriction>, AbortError> {
     let Ok(realm) = RealmId::parse(&revocation.realm) else { return Ok(Vec::new()) };
     let change = match revocation.kind {
         RevocationKind::Suspension => "suspended",

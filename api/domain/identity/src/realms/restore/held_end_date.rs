@@ -1,9 +1,11 @@
 //! The table of held end dates of accounts and memberships, and its audit events.
 
-use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath, Tx};
+use raft_store_core::{
+    AbortError, ClusterLevel, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId, Tx,
+};
 use serde_json::{Value, json};
 
-use crate::access::{WriteAccess, Caller};
+use crate::access::{Caller, WriteAccess};
 use crate::group::ROOT;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables;
@@ -90,7 +92,11 @@ pub(super) fn record(
 }
 
 /// Deletes a held date and records an audit event. The caller must have been authorized.
-pub(crate) fn delete_held_date(tx: &mut Tx<'_>, held: &StoredRecord<HeldEndDates>, caller: &Caller) -> Result<(), AbortError> {
+pub(crate) fn delete_held_date(
+    tx: &mut Tx<'_>,
+    held: &StoredRecord<HeldEndDates>,
+    caller: &Caller,
+) -> Result<(), AbortError> {
     record(tx, "held_end_date.drop", &held.key, held.row.end_ms, caller)?;
     tx.delete::<HeldEndDates>(&held.key).map(drop)
 }

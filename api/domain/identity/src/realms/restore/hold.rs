@@ -4,13 +4,13 @@
 use raft_store_core::{AbortError, Read as _, Table as _, View};
 
 use super::diff::for_each_change;
-use super::end_date_search::{FutureEndDate, EndDateScanner, ExpiringRecord, hold_end_dates};
+use super::end_date_search::{EndDateScanner, ExpiringRecord, FutureEndDate, hold_end_dates};
 use super::latest::put_steps;
 use super::lifecycle::RestoreStep;
-use super::restriction::{StateComparison, AccessReduction, Restriction};
+use super::restriction::{AccessReduction, Restriction, StateComparison};
 use super::role_ends;
 use crate::app_role;
-use crate::client::registration::{IDLE_LIFETIME_MS, ClientRegistration, Registrations};
+use crate::client::registration::{ClientRegistration, IDLE_LIFETIME_MS, Registrations};
 use crate::expiry;
 use crate::group::{self, Memberships};
 use crate::ids::{RealmId, UserId};
@@ -83,8 +83,10 @@ pub(crate) const REVIEWS: HoldRule = HoldRule {
     plan: plan_reviews,
 };
 
-pub(crate) const REGISTRATIONS: HoldRule =
-    HoldRule { description: "self-registered clients that were used since are not removed as unused", plan: plan_registrations };
+pub(crate) const REGISTRATIONS: HoldRule = HoldRule {
+    description: "self-registered clients that were used since are not removed as unused",
+    plan: plan_registrations,
+};
 
 pub(crate) const MESSAGES: &str = "queued emails and logout notifications are in doubt (woadctl mail list)";
 pub(crate) const SUBSCRIPTIONS: &str = "event subscriptions are disabled until you run woadctl receiver on; SCIM \
@@ -195,7 +197,8 @@ fn plan_registrations(states: &StateComparison<'_>) -> Result<HoldPlan, AbortErr
         {
             // No end date means that the client has an owner, who may no longer exist after the restore. The client's
             // next use sets the date again.
-            let ends_ms = if after.ends_ms == 0 { states.last.now().plus_ms(IDLE_LIFETIME_MS).0 } else { after.ends_ms };
+            let ends_ms =
+                if after.ends_ms == 0 { states.last.now().plus_ms(IDLE_LIFETIME_MS).0 } else { after.ends_ms };
             postponed.push((change.key, ClientRegistration { ends_ms: ends_ms.max(before.ends_ms), ..before }));
         }
         Ok(())

@@ -82,7 +82,8 @@ fn tokens_of_earlier_restores_that_are_unknown_to_this_one_are_rejected() {
 #[test]
 fn restores_with_the_same_revisions_reject_each_others_tokens() {
     let past = fork_restore_point(&setup());
-    let [one, other] = [1, 2].map(|byte| begin_restore_with(&past, &RestoreInfo { tag: tag(byte), ..restore_params(&past, 1) }));
+    let [one, other] =
+        [1, 2].map(|byte| begin_restore_with(&past, &RestoreInfo { tag: tag(byte), ..restore_params(&past, 1) }));
     assert_eq!(one.revision(), other.revision());
     let tokens = [one.issue_token("robot"), other.issue_token("robot")];
     for (cluster, expected) in [(&one, [true, false]), (&other, [false, true]), (&past, [false, false])] {
@@ -145,12 +146,17 @@ fn sessions_end_unless_kept_and_refresh_tokens_stay_valid() {
     let mut flow = FlowFixture::new();
     let refresh = flow.issue_refresh_token("web");
     let at_restore_point = fork_restore_point(&flow.fixture);
-    let session = |fixture: &TestRealm| fixture.store.with_view(|view| session::validate(view, &vo(), &flow.session.get())).unwrap();
+    let session = |fixture: &TestRealm| {
+        fixture.store.with_view(|view| session::validate(view, &vo(), &flow.session.get())).unwrap()
+    };
     let listed = |fixture: &TestRealm| fixture.store.with_view(|view| session::list(view, &vo(), ANNA)).unwrap().len();
 
     let new = begin_restore(&at_restore_point, 1);
     assert_eq!((session(&new).unwrap_err(), listed(&new)), (InvalidSessionError::ClusterRestored, 0));
-    let kept = begin_restore_with(&at_restore_point, &RestoreInfo { keeps_sessions: true, ..restore_params(&at_restore_point, 1) });
+    let kept = begin_restore_with(
+        &at_restore_point,
+        &RestoreInfo { keeps_sessions: true, ..restore_params(&at_restore_point, 1) },
+    );
     assert!(session(&kept).is_ok() && listed(&kept) == 1);
 
     flow.fixture = new;
@@ -162,7 +168,8 @@ fn sessions_end_unless_kept_and_refresh_tokens_stay_valid() {
 #[test]
 fn restore_is_recorded_in_the_cluster_audit_chain() {
     let at_restore_point = fork_restore_point(&setup());
-    let restored = RestoreInfo { excluded_authors: vec!["operator sync".into()], ..restore_params(&at_restore_point, 1) };
+    let restored =
+        RestoreInfo { excluded_authors: vec!["operator sync".into()], ..restore_params(&at_restore_point, 1) };
     let new = begin_restore_with(&at_restore_point, &restored);
     let events = new.store.with_view(|view| view.audit_events("", 1, 10)).unwrap();
     let event: serde_json::Value = serde_json::from_slice(&events.last().unwrap().body).unwrap();

@@ -6,7 +6,7 @@ use serde::Serialize;
 use super::paged_scan::PagedScan;
 use crate::client::Clients;
 use crate::client::registration::ClientOwners;
-use crate::group::{GroupManagers, DeletedGroups, Groups, Memberships};
+use crate::group::{DeletedGroups, GroupManagers, Groups, Memberships};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::keys::{self, KeyState};
 use crate::role::{RoleGrants, RoleHolder};
@@ -78,7 +78,9 @@ pub fn build_inventory(view: &View<'_>) -> Result<Inventory, AbortError> {
             let user_exists = view.get::<Users>(&(realm_id.clone(), user))?.is_some();
             if !user_exists || view.get::<Clients>(&(realm_id.clone(), client.clone()))?.is_none() {
                 report.add_error(|| {
-                    format!("client {client} of realm {realm_id} is owned by user {user}, but one of them does not exist")
+                    format!(
+                        "client {client} of realm {realm_id} is owned by user {user}, but one of them does not exist"
+                    )
                 });
             }
         }
@@ -86,7 +88,12 @@ pub fn build_inventory(view: &View<'_>) -> Result<Inventory, AbortError> {
     Ok(report)
 }
 
-fn check_realm_exists(view: &View<'_>, id: &RealmId, report: &mut Inventory, description: impl Fn() -> String) -> Result<(), AbortError> {
+fn check_realm_exists(
+    view: &View<'_>,
+    id: &RealmId,
+    report: &mut Inventory,
+    description: impl Fn() -> String,
+) -> Result<(), AbortError> {
     if realm::get(view, id)?.is_none() {
         report.add_error(|| format!("{} belongs to realm {id}, which does not exist", description()));
     }
@@ -142,7 +149,11 @@ fn check_groups(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortErro
             };
             let is_managed = role.group().map(|id| group::get(view, &realm_id, id)).transpose()?;
             if !holder_exists || is_managed.is_some_and(|group| group.is_none()) {
-                report.add_error(|| format!("the role {role} of {holder} in realm {realm_id} refers to a user or group that does not exist"));
+                report.add_error(|| {
+                    format!(
+                        "the role {role} of {holder} in realm {realm_id} refers to a user or group that does not exist"
+                    )
+                });
             }
         }
     }
@@ -165,11 +176,16 @@ fn check_user_and_group_exist(
     (realm_id, user, id): (&RealmId, UserId, GroupId),
 ) -> Result<(), AbortError> {
     if view.get::<Users>(&(realm_id.clone(), user))?.is_none() {
-        report.add_error(|| format!("{description} of group {id} of realm {realm_id} refers to user {user}, who does not exist"));
+        report.add_error(|| {
+            format!("{description} of group {id} of realm {realm_id} refers to user {user}, who does not exist")
+        });
     }
-    let group_exists = group::get(view, realm_id, id)?.is_some() || view.get::<DeletedGroups>(&(realm_id.clone(), id))?.is_some();
+    let group_exists =
+        group::get(view, realm_id, id)?.is_some() || view.get::<DeletedGroups>(&(realm_id.clone(), id))?.is_some();
     if !group_exists {
-        report.add_error(|| format!("{description} of user {user} of realm {realm_id} refers to group {id}, which does not exist"));
+        report.add_error(|| {
+            format!("{description} of user {user} of realm {realm_id} refers to group {id}, which does not exist")
+        });
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! Tests the record counts and the inconsistencies that an inventory reports.
 
-use super::{inventory, check_signing};
+use super::{build_inventory, check_signing};
 use crate::client::ClientPatch;
 use crate::group::{self, Membership, Memberships, NewGroup};
 use crate::ids::{GroupId, UserId};

@@ -135,7 +135,7 @@ pub(super) enum EventEffect {
     Harmless,
 }
 
-use EventEffect::{Reinstates, Harmless, Listed, Repeats, Revokes};
+use EventEffect::{Harmless, Listed, Reinstates, Repeats, Revokes};
 
 /// The effect of every event of this crate. Groups, policies and settings are treated as data, and so are memberships
 /// in groups without a role: they are rolled back to the restore point, which is the purpose of a restore, and are
@@ -340,7 +340,10 @@ pub fn restricting_events() -> impl Iterator<Item = &'static str> {
 }
 
 /// Returns the kinds of access that an event affects, and `true` if it reinstates rather than revokes them.
-pub(super) fn classify_event<'a>(event_name: &str, changes: &'a Value) -> (impl Iterator<Item = RevocationKind> + use<'a>, bool) {
+pub(super) fn classify_event<'a>(
+    event_name: &str,
+    changes: &'a Value,
+) -> (impl Iterator<Item = RevocationKind> + use<'a>, bool) {
     let effect = EVENTS.iter().find(|(known, _)| *known == event_name).map_or(Harmless, |(_, effect)| *effect);
     let repeated = || changes.get("kind").and_then(Value::as_str).and_then(RevocationKind::from_name);
     let (kinds, repeated, reinstates) = match effect {

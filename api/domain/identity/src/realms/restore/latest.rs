@@ -10,7 +10,7 @@ use super::refresh_tokens::{UsedFamilyScanner, copy_refresh_families};
 use super::retention::keep_longer_retention;
 use super::signing_keys::{copy_signing_keys, copy_vo_signers};
 use crate::ids::RealmId;
-use crate::subscription::{self, Subscriptions, ProvisionedUsers};
+use crate::subscription::{self, ProvisionedUsers, Subscriptions};
 use crate::{erasure, realm, user};
 
 /// The number of records that one transaction writes. Each uses a few of the mutations that a transaction may hold.

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, IndexId, IndexSet, Key as _, SetId, SetList, T
 use super::diff::{self, RowChange};
 use super::hold::HoldRule;
 use super::latest;
-use super::restriction::{StateComparison, AccessReduction, Restriction};
+use super::restriction::{AccessReduction, Restriction, StateComparison};
 use super::scrub::{self, Rewriter};
 use crate::ids::RealmId;
 use crate::tables::PersonalData;

@@ -47,23 +47,23 @@ mod inventory;
 mod kind;
 pub(crate) mod latest;
 pub(crate) mod lifecycle;
-mod pre_restore;
+mod paged_scan;
 mod plan;
+mod pre_restore;
 mod refresh_tokens;
 mod repeat;
 pub(crate) mod restriction;
 mod retention;
+mod revocation;
 pub(crate) mod rewrite;
 mod role_ends;
 mod scrub;
-mod scrub_secrets;
 mod scrub_filter;
-mod signing_keys;
+mod scrub_secrets;
 mod signing_check;
+mod signing_keys;
 mod summary;
 mod user_tokens;
-mod paged_scan;
-mod revocation;
 
 #[cfg(test)]
 pub(crate) use kind::event_names;
@@ -73,11 +73,9 @@ mod credentials_test;
 #[cfg(test)]
 mod end_dates_test;
 #[cfg(test)]
-mod shortened_access_test;
+mod incarnation_test;
 #[cfg(test)]
 mod inventory_test;
-#[cfg(test)]
-mod incarnation_test;
 #[cfg(test)]
 mod plan_test;
 #[cfg(test)]
@@ -85,15 +83,19 @@ mod repeat_test;
 #[cfg(test)]
 mod scrub_test;
 #[cfg(test)]
+mod shortened_access_test;
+#[cfg(test)]
 mod suspensions_test;
 #[cfg(test)]
 pub(crate) mod testing;
 
 pub use begin::{RestoreInfo, begin_incarnation};
 pub use chains::revocations_since;
-pub use collect::{RevocationCollector, RawAuditEvent, collect_revocations};
-pub use end_date_search::{FutureEndDate, EndDateScanner, hold_end_dates};
-pub use end_dates::{HeldEndDateError, HeldEndDateStatus, apply_held_end_date, count_held_end_dates, drop_held_end_date};
+pub use collect::{RawAuditEvent, RevocationCollector, collect_revocations};
+pub use end_date_search::{EndDateScanner, FutureEndDate, hold_end_dates};
+pub use end_dates::{
+    HeldEndDateError, HeldEndDateStatus, apply_held_end_date, count_held_end_dates, drop_held_end_date,
+};
 pub use extract::{ExtractOmissions, LaterRestriction, extract_omissions, later_restrictions};
 pub use held_end_date::{HeldDatesOfUser, HeldEndDate, HeldEndDates};
 pub(crate) use held_end_date::{delete_held_date, purge as purge_held};
@@ -102,9 +104,9 @@ pub(crate) use inherited_ends::{InheritedEnd, copy_held_date, keep_held_dates, p
 pub use inventory::{Inventory, build_inventory};
 pub use kind::{RevocationKind, restricting_events};
 pub use lifecycle::RestoreStep;
+pub use plan::{HeldDeadlines, RestorePlan};
 pub(crate) use pre_restore::lost_revision_range;
 pub use pre_restore::{PastIncarnation, PastIncarnations, incarnation_of};
-pub use plan::{HeldDeadlines, RestorePlan};
 pub use refresh_tokens::{UsedFamilyScanner, copy_refresh_families};
 pub use repeat::repeat_revocation;
 pub use restriction::{
@@ -112,17 +114,20 @@ pub use restriction::{
     acknowledge_reverted, count_reverted, list_reverted,
 };
 pub use retention::keep_longer_retention;
+pub use revocation::{AuthorLookupError, Revocation, RevocationTarget, Revocations};
 pub use rewrite::SCRUBBED_USER_NAME_PREFIX;
 pub use role_ends::{HeldRoleEnd, HeldRoleEnds, HeldRoleKey, apply_held_role_end, drop_held_role_end};
-pub use scrub::{ScrubSummary, ScrubCounts, scrub_steps, summarise_scrub};
-pub use scrub_secrets::{GeneratedRealmSecrets, generate_realm_secrets, set_shared_password, audit_scrub, list_password_batches, store_realm_secrets};
+pub use scrub::{ScrubCounts, ScrubSummary, scrub_steps, summarise_scrub};
 pub use scrub_filter::ScrubFilter;
-pub use signing_keys::copy_signing_keys;
+pub use scrub_secrets::{
+    GeneratedRealmSecrets, audit_scrub, generate_realm_secrets, list_password_batches, set_shared_password,
+    store_realm_secrets,
+};
 pub use signing_check::check_signing;
-pub use summary::{RevocationSummaryLine, RevocationSummary, summarise_revocations};
-pub use revocation::{AuthorLookupError, RevocationTarget, Revocation, Revocations};
+pub use signing_keys::copy_signing_keys;
+pub use summary::{RevocationSummary, RevocationSummaryLine, summarise_revocations};
 
 pub(crate) use end_dates::{held_end_date_status, list_held_end_dates};
 pub(crate) use incarnation_tag::{current_tag, is_from_other_cluster};
-pub(crate) use pre_restore::{restored_at, is_revision_retained, is_pre_restore, is_session_retained};
+pub(crate) use pre_restore::{is_pre_restore, is_revision_retained, is_session_retained, restored_at};
 pub(crate) use role_ends::{held_role_end_status, list_held_role_ends};

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, View};
 use super::begin::{RestoreInfo, begin_incarnation, record_in_realm};
 use super::lifecycle::{RestoreAction, RestoreStep};
 use super::repeat::repeat_revocation_with;
-use super::restriction::{self, StateComparison, Restriction};
+use super::restriction::{self, Restriction, StateComparison};
 use super::revocation::Revocations;
 use crate::realm;
 use crate::tables::LIFECYCLES;
@@ -46,7 +46,8 @@ impl RestorePlan {
         reverted.extend(restriction::list_distrusted_credentials(&comparison, &revocations)?);
         reverted.extend(revocations.histories.hidden_restrictions(&comparison, &revocations)?);
         reverted.extend(restriction::list_removed_credentials(&comparison, &revocations)?);
-        let (mut held, mut kept_latest, mut invalidated, mut hold_steps) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let (mut held, mut kept_latest, mut invalidated, mut hold_steps) =
+            (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for table in LIFECYCLES {
             reverted.extend(table.restrictions(&comparison)?);
             for action in table.on_restore() {
@@ -59,7 +60,8 @@ impl RestorePlan {
                     RestoreAction::Hold(rule) => {
                         let holds = (rule.plan)(&comparison)?;
                         held.extend(
-                            (holds.count != 0).then_some(HeldDeadlines { count: Some(holds.count), description: rule.description }),
+                            (holds.count != 0)
+                                .then_some(HeldDeadlines { count: Some(holds.count), description: rule.description }),
                         );
                         reverted.extend(holds.listed);
                         hold_steps.extend(holds.steps);

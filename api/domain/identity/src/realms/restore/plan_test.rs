@@ -3,20 +3,22 @@
 
 use raft_store_core::{Read as _, Table, Tx};
 
-use super::testing::{set_account_end, find_revocations, plan_restore, fork_restore_point, restore, sync_operator, setup};
+use super::testing::{
+    find_revocations, fork_restore_point, plan_restore, restore, set_account_end, setup, sync_operator,
+};
 use super::*;
-use crate::app_role::{RoleProposal, RoleProposals, RoleName};
+use crate::app_role::{RoleName, RoleProposal, RoleProposals};
+use crate::aup::{AupDocument, AupDocuments};
 use crate::authorize::testing::ANNA;
 use crate::client::registration::{self, ClientOwner, ClientOwners, ClientRegistration, Registrations};
-use crate::consent::{ConsentEntry, Consent, Consents};
+use crate::consent::{Consent, ConsentEntry, Consents};
 use crate::group_request::{GroupRequest, GroupRequestState, GroupRequests};
 use crate::identity_source::{SamlIdpRecord, SamlIdps};
-use crate::ids::{InvitationId, SourceId, RealmId, RequestId};
+use crate::ids::{InvitationId, RealmId, RequestId, SourceId};
 use crate::invitation::{Invitation, Invitations};
 use crate::realm::{self, RealmPatch, SettingsPatch};
 use crate::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
 use crate::role::AnyRole;
-use crate::aup::{AupDocument, AupDocuments};
 use crate::session::testing::create_user;
 use crate::settings::{self, BackupSchedule};
 use crate::testing::{START, TestRealm, id, root, vo};
@@ -38,7 +40,11 @@ fn setup_with_anna() -> TestRealm {
 }
 
 fn listed_restrictions(past: &TestRealm, last: &TestRealm) -> Vec<String> {
-    plan_restore(past, last, find_revocations(past, last)).reverted.into_iter().map(|restriction| restriction.change).collect()
+    plan_restore(past, last, find_revocations(past, last))
+        .reverted
+        .into_iter()
+        .map(|restriction| restriction.change)
+        .collect()
 }
 
 /// Returns the restrictions that are listed when a record changes after the restore point. If `after` is `None`, the
@@ -65,8 +71,9 @@ fn keys_that_partners_hold_come_from_the_last_state() {
     };
     last.commit(|tx| [vo(), later.clone()].iter().for_each(|realm| keep(tx, realm)));
     let new = restore(&past, &last, find_revocations(&past, &last));
-    let keys =
-        |fixture: &TestRealm, realm| (get::<saml_idp::SamlKeys>(fixture, realm), get::<openid_federation::FederationKeys>(fixture, realm));
+    let keys = |fixture: &TestRealm, realm| {
+        (get::<saml_idp::SamlKeys>(fixture, realm), get::<openid_federation::FederationKeys>(fixture, realm))
+    };
     let realm = vo();
     assert!(
         keys(&new, &realm) == keys(&last, &realm) && keys(&new, &realm).0.is_some() && keys(&new, &realm).1.is_some()
@@ -183,7 +190,10 @@ fn tokens_of_an_expired_account_stay_revoked_if_a_later_suspension_is_left_out()
 fn tokens_stay_revoked_whatever_revoked_them() {
     let by_a_later_role = |last: &TestRealm| {
         for granted in [true, false] {
-            last.transact(|tx| user::set_authority(tx, &vo(), ANNA, user::Authority::Reader, granted, &sync_operator())).unwrap();
+            last.transact(|tx| {
+                user::set_authority(tx, &vo(), ANNA, user::Authority::Reader, granted, &sync_operator())
+            })
+            .unwrap();
         }
     };
     let without_an_event = |last: &TestRealm| last.commit(|tx| tx.touch::<user::UserNotBefore>(&(vo(), ANNA)));
@@ -210,7 +220,8 @@ fn an_extension_that_is_lost_because_an_author_is_left_out_is_listed() {
     extend_to(START.0 + 9000);
     let mut revocations = find_revocations(&past, &last);
     revocations.without_author("sync").unwrap();
-    let mut listed: Vec<_> = plan_restore(&past, &last, revocations).reverted.into_iter().map(|restriction| restriction.change).collect();
+    let mut listed: Vec<_> =
+        plan_restore(&past, &last, revocations).reverted.into_iter().map(|restriction| restriction.change).collect();
     listed.sort();
     assert_eq!(
         listed,
@@ -267,7 +278,10 @@ fn restrictions_by_users_and_jobs_are_listed() {
     assert_eq!(fewer, ["the consent to client robot covers fewer scopes"]);
 
     let robot = get::<crate::client::Clients>(&setup(), &(vo(), id("robot"))).unwrap();
-    assert_eq!(restrictions_for_change::<crate::client::Clients>(&(vo(), id("robot")), &robot, None), ["client robot: removed"]);
+    assert_eq!(
+        restrictions_for_change::<crate::client::Clients>(&(vo(), id("robot")), &robot, None),
+        ["client robot: removed"]
+    );
 
     let idp = SamlIdpRecord { entity_id: "urn:idp".into(), ..SamlIdpRecord::default() };
     let key = (vo(), SourceId::parse("edugain").unwrap(), [0; 32], [0; 32]);
@@ -287,7 +301,8 @@ fn restrictions_by_users_and_jobs_are_listed() {
     {
         let key = (vo(), RequestId([1; 16]));
         assert!(
-            restrictions_for_change::<RegistrationRequests>(&key, &request(RequestStatus::New, 1), Some(&after))[0].ends_with(text)
+            restrictions_for_change::<RegistrationRequests>(&key, &request(RequestStatus::New, 1), Some(&after))[0]
+                .ends_with(text)
         );
     }
 
@@ -297,7 +312,8 @@ fn restrictions_by_users_and_jobs_are_listed() {
         ["acceptable use policy: changed"]
     );
     let anna = get::<Users>(&setup_with_anna(), &(vo(), ANNA)).unwrap();
-    let asked = restrictions_for_change::<Users>(&(vo(), ANNA), &User { aup_signed_ms: START.0, ..anna.clone() }, Some(&anna));
+    let asked =
+        restrictions_for_change::<Users>(&(vo(), ANNA), &User { aup_signed_ms: START.0, ..anna.clone() }, Some(&anna));
     assert_eq!(asked, ["asked to sign the acceptable use policy again"]);
 }
 
@@ -305,7 +321,10 @@ fn restrictions_by_users_and_jobs_are_listed() {
 fn a_rejected_role_proposal_or_group_request_is_listed() {
     let key = (vo(), crate::role::RoleHolder::User(ANNA), RoleName::from_stored("robot", "admin"));
     let proposal = RoleProposal { expires_ms: START.0 + 1000, ..RoleProposal::default() };
-    assert!(restrictions_for_change::<RoleProposals>(&key, &proposal, None)[0].starts_with("the proposal of robot/admin was rejected"));
+    assert!(
+        restrictions_for_change::<RoleProposals>(&key, &proposal, None)[0]
+            .starts_with("the proposal of robot/admin was rejected")
+    );
 
     let request = |state: GroupRequestState| GroupRequest {
         person: ANNA.0.to_vec(),
@@ -339,7 +358,8 @@ fn another_primary_email_address_is_listed() {
             ..get::<Users>(&setup_with_anna(), &key).unwrap()
         }
     };
-    let listed = restrictions_for_change::<Users>(&key, &with_primary("a@old.example"), Some(&with_primary("a@new.example")));
+    let listed =
+        restrictions_for_change::<Users>(&key, &with_primary("a@old.example"), Some(&with_primary("a@new.example")));
     assert_eq!(listed, ["the primary email address changed"]);
 }
 

@@ -15,7 +15,10 @@ pub const fn incarnation_of(revision: Revision) -> u64 {
 
 /// Returns the first and the last revision between a past incarnation and the next one that the restore did not retain.
 pub(crate) fn lost_revision_range(incarnation: u64, past: &PastIncarnation) -> [u64; 2] {
-    [(past.last_revision + 1).max(incarnation << INCARNATION_SHIFT), ((incarnation + 1) << INCARNATION_SHIFT).max(past.next_revision) - 1]
+    [
+        (past.last_revision + 1).max(incarnation << INCARNATION_SHIFT),
+        ((incarnation + 1) << INCARNATION_SHIFT).max(past.next_revision) - 1,
+    ]
 }
 
 /// The record of a cluster incarnation that was ended by a restore.

@@ -8,7 +8,7 @@ use raft_store_core::{AbortError, Read, Revision, Tx, View};
 use super::paged_scan::PagedScan;
 use crate::ids::RealmId;
 use crate::refresh::RefreshFamilies;
-use crate::token::{self, RevokedGrants, GrantId};
+use crate::token::{self, GrantId, RevokedGrants};
 
 /// The number of families that one transaction copies. Each uses at most three of its 512 mutations.
 const BATCH_SIZE: usize = 100;
@@ -39,7 +39,9 @@ impl<'a, L: Read> UsedFamilyScanner<'a, L> {
             let Some(page) = self.scanner.next_page(self.past)? else { break };
             for family in page {
                 let Some(last) = self.last.get::<RefreshFamilies>(&family.key)? else { continue };
-                if last.row != family.row || tokens_revoked_at(self.last, &family.key)? != tokens_revoked_at(self.past, &family.key)? {
+                if last.row != family.row
+                    || tokens_revoked_at(self.last, &family.key)? != tokens_revoked_at(self.past, &family.key)?
+                {
                     self.pending.push(family.key);
                 }
             }

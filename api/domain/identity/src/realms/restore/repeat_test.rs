@@ -5,14 +5,15 @@ use std::collections::BTreeSet;
 use raft_store_core::{AuditChain, Read as _, Tx};
 
 use super::testing::{
-    begin_restore, set_account_end, find_revocations, hash_password, is_active, has_password, count_by_kind, load_user, fork_restore_point, repeat_all, sync_operator, setup,
+    begin_restore, count_by_kind, find_revocations, fork_restore_point, has_password, hash_password, is_active,
+    load_user, repeat_all, set_account_end, setup, sync_operator,
 };
 use super::*;
 use crate::authorize::testing::{ANNA, BEN, FlowFixture};
 use crate::client::{self, ClientPatch};
 use crate::group::{self, Group, Groups, Membership, Memberships};
 use crate::ids::{GroupId, UserId};
-use crate::role::{self, RoleHolder, Role};
+use crate::role::{self, Role, RoleHolder};
 use crate::session::testing::{create_user, set_active};
 use crate::testing::{START, TestRealm, id, root, vo};
 use crate::user::{self, Authority, LinkedIdentity, Provenance};
@@ -39,7 +40,7 @@ fn leaving_out_the_sync_lets_all_users_sign_in_and_keeps_the_token_revoked() {
     let text = summarise_revocations(&all).to_string();
     assert_eq!(
         text,
-        "       1  access tokens revoked: operator root (1)\n     512  people suspended: operator Sync (512)\n"
+        "       1  access tokens revoked: operator root (1)\n     512  users suspended: operator Sync (512)\n"
     );
     assert_eq!(all.without_author("  operator  SYNC "), Ok(512));
     let new = begin_restore(&past, 1);
@@ -62,7 +63,11 @@ const CASES: &[RevocationCase] = &[
         RevocationKind::Deletion,
         |new| !is_active(&new.flow.fixture, ANNA) && load_user(&new.flow.fixture, ANNA).user_name == "anna",
     ),
-    (|last| set_account_end(&last.flow.fixture, ANNA, Some(1), &root()), RevocationKind::EndTime, |new| !is_active(&new.flow.fixture, ANNA)),
+    (
+        |last| set_account_end(&last.flow.fixture, ANNA, Some(1), &root()),
+        RevocationKind::EndTime,
+        |new| !is_active(&new.flow.fixture, ANNA),
+    ),
     (
         |last| {
             let fixture = &last.flow.fixture;
@@ -88,7 +93,10 @@ const CASES: &[RevocationCase] = &[
     ),
     (
         |last| {
-            last.flow.fixture.transact(|tx| user::unlink_identity(tx, &vo(), BEN, &linked_identity("stolen"), &root())).unwrap();
+            last.flow
+                .fixture
+                .transact(|tx| user::unlink_identity(tx, &vo(), BEN, &linked_identity("stolen"), &root()))
+                .unwrap();
         },
         RevocationKind::Identity,
         |new| load_user(&new.flow.fixture, BEN).linked.iter().map(|entry| entry.subject.as_str()).eq(["kept"]),
@@ -100,7 +108,11 @@ const CASES: &[RevocationCase] = &[
         RevocationKind::UserTokens,
         |new| new.client_lost_access(),
     ),
-    (|last| last.flow.fixture.disable_client("web"), RevocationKind::ClientSuspension, |new| new.flow.fixture.login("web").is_err()),
+    (
+        |last| last.flow.fixture.disable_client("web"),
+        RevocationKind::ClientSuspension,
+        |new| new.flow.fixture.login("web").is_err(),
+    ),
     (
         |last| {
             last.flow.fixture.transact(|tx| client::delete(tx, &vo(), &id("web"), &root())).unwrap();
@@ -124,7 +136,10 @@ const CASES: &[RevocationCase] = &[
         |last| {
             let (fixture, client) = (&last.flow.fixture, last.flow.authenticate_client("web"));
             let realm = fixture.realm();
-            fixture.store.run(|tx| token::revoke(tx, &realm, &fixture.keys, &client, &last.refresh_token, &root())).unwrap();
+            fixture
+                .store
+                .run(|tx| token::revoke(tx, &realm, &fixture.keys, &client, &last.refresh_token, &root()))
+                .unwrap();
         },
         RevocationKind::Grant,
         |new| new.client_lost_access(),
@@ -151,7 +166,12 @@ struct Fixture {
 
 impl Fixture {
     fn client_lost_access(&self) -> bool {
-        self.flow.fixture.store.with_view(|view| crate::refresh::validate(view, &vo(), &self.refresh_token)).unwrap().is_err()
+        self.flow
+            .fixture
+            .store
+            .with_view(|view| crate::refresh::validate(view, &vo(), &self.refresh_token))
+            .unwrap()
+            .is_err()
     }
 }
 
@@ -212,7 +232,9 @@ fn tokens_stay_revoked_when_the_change_that_revoked_them_was_undone() {
     ];
     for (case, action) in undone.into_iter().enumerate() {
         let flow = FlowFixture::new();
-        flow.fixture.transact(|tx| role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(ANNA), None, &root())).unwrap();
+        flow.fixture
+            .transact(|tx| role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(ANNA), None, &root()))
+            .unwrap();
         let (held, past) = (flow.issue_refresh_token("web"), fork_restore_point(&flow.fixture));
         action(&flow.fixture);
         let mut new = Fixture { flow: FlowFixture::new(), refresh_token: held };
@@ -261,8 +283,10 @@ fn a_removal_from_a_group_is_repeated_after_the_groups_role_was_revoked() {
 fn a_role_keeps_its_extension_unless_an_author_is_left_out() {
     let (last, end) = (setup(), START.plus_ms(3_600_000));
     create_user(&last, ANNA, "anna", None);
-    let grant =
-        |until| last.transact(|tx| role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(ANNA), until, &sync_operator())).unwrap();
+    let grant = |until| {
+        last.transact(|tx| role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(ANNA), until, &sync_operator()))
+            .unwrap()
+    };
     grant(Some(end.0));
     let past = fork_restore_point(&last);
     grant(None);
@@ -272,7 +296,8 @@ fn a_role_keeps_its_extension_unless_an_author_is_left_out() {
             all.without_author("sync").unwrap();
         }
         let new = super::testing::restore(&past, &last, all);
-        let given = new.store.with_view(|view| view.get::<role::RoleGrants>(&(vo(), RoleHolder::User(ANNA), Role::Auditor)));
+        let given =
+            new.store.with_view(|view| view.get::<role::RoleGrants>(&(vo(), RoleHolder::User(ANNA), Role::Auditor)));
         assert_eq!(given.unwrap().unwrap().row.ends_ms, expected);
     }
 }
@@ -308,9 +333,9 @@ fn author_names_are_matched_leniently() {
     for (name, error) in [
         (
             " nobody",
-            "nobody called \"nobody\" changed anything after the point; there are: operator Ops, operator Sync, operator ops",
+            "no author named \"nobody\" changed anything after the restore point; the authors are: operator Ops, operator Sync, operator ops",
         ),
-        ("OPS", "\"OPS\" may be any of these; write one out: operator Ops, operator ops"),
+        ("OPS", "\"OPS\" matches several authors; specify one of these in full: operator Ops, operator ops"),
     ] {
         assert_eq!(all.without_author(name).unwrap_err().to_string(), error);
     }
@@ -342,7 +367,12 @@ fn revocation_of_an_erased_event_is_found_by_comparing_states() {
     let mut all = find_revocations(&past, &last);
     assert_eq!(
         count_by_kind(&all),
-        [(RevocationKind::AccessToken, 1), (RevocationKind::Suspension, 1), (RevocationKind::Password, 1), (RevocationKind::UserTokens, 1)]
+        [
+            (RevocationKind::AccessToken, 1),
+            (RevocationKind::Suspension, 1),
+            (RevocationKind::Password, 1),
+            (RevocationKind::UserTokens, 1)
+        ]
     );
     assert_eq!(all.without_author("sync"), Ok(1), "Ben's password; nobody knows who suspended Anna");
     let new = begin_restore(&past, 1);

@@ -15,7 +15,7 @@ use super::kind::RevocationKind;
 use super::restriction::ChangeHistories;
 use crate::app_role::RoleName;
 use crate::ids::{ClientId, GroupId, InvitationId, Kid, UserId};
-use crate::role::{RoleHolder, Role};
+use crate::role::{Role, RoleHolder};
 use crate::token::GrantId;
 
 /// The target of a revocation: the object of its audit event.
@@ -74,9 +74,10 @@ impl RevocationTarget {
             | RevocationKind::Factors
             | RevocationKind::Identity
             | RevocationKind::UserTokens => Self::User(user()?),
-            RevocationKind::ClientSuspension | RevocationKind::ClientDeletion | RevocationKind::ClientSecret | RevocationKind::ClientTokens => {
-                Self::Client(ClientId::parse(object).ok()?)
-            }
+            RevocationKind::ClientSuspension
+            | RevocationKind::ClientDeletion
+            | RevocationKind::ClientSecret
+            | RevocationKind::ClientTokens => Self::Client(ClientId::parse(object).ok()?),
             RevocationKind::Role | RevocationKind::GroupRole => {
                 let role = Role::from_audit_text(changes.get("role").and_then(Value::as_str)?)?;
                 let holder = match kind {
@@ -174,7 +175,9 @@ impl Revocation {
         let has_ended = self.end_ms <= self.timestamp.0;
         let (kind, object) = match (self.kind, &self.object) {
             _ if self.reinstates => return None,
-            (RevocationKind::Suspension | RevocationKind::Administrator | RevocationKind::Reader, user) => (RevocationKind::UserTokens, user.clone()),
+            (RevocationKind::Suspension | RevocationKind::Administrator | RevocationKind::Reader, user) => {
+                (RevocationKind::UserTokens, user.clone())
+            }
             (RevocationKind::EndTime, user) if has_ended => (RevocationKind::UserTokens, user.clone()),
             (RevocationKind::Role, RevocationTarget::Role(target)) if has_ended => match target.0 {
                 RoleHolder::User(user) => (RevocationKind::UserTokens, RevocationTarget::User(user)),
@@ -246,13 +249,16 @@ fn format_authors(authors: &[Arc<str>]) -> String {
 impl Revocations {
     /// Marks the revocations that are still in effect, and sorts them by target.
     fn mark_in_effect(all: &mut [Revocation]) {
-        all.sort_unstable_by(|revocation, other| revocation.grouping_key().cmp(&other.grouping_key()).then(other.position.cmp(&revocation.position)));
+        all.sort_unstable_by(|revocation, other| {
+            revocation.grouping_key().cmp(&other.grouping_key()).then(other.position.cmp(&revocation.position))
+        });
         for latest_first in all.chunk_by_mut(|revocation, other| revocation.grouping_key() == other.grouping_key()) {
             let (mut reinstated, mut later_end, mut authors) = (false, 0, BTreeSet::new());
             for revocation in latest_first {
                 let lifted = reinstated || revocation.end_ms < later_end;
                 // The same revocation by another author is kept, because one of the authors may be left out.
-                revocation.in_effect = !revocation.reinstates && !lifted && authors.insert(Arc::clone(&revocation.author));
+                revocation.in_effect =
+                    !revocation.reinstates && !lifted && authors.insert(Arc::clone(&revocation.author));
                 reinstated |= revocation.reinstates;
                 later_end = later_end.max(revocation.end_ms);
             }
@@ -263,8 +269,12 @@ impl Revocations {
     pub(super) fn from_events(mut all: Vec<Revocation>) -> Self {
         all.retain(|revocation| !revocation.implied);
         Self::mark_in_effect(&mut all);
-        let is_repeated = |same: &[Revocation]| same.iter().any(|revocation| revocation.in_effect && revocation.token_revocation().is_some());
-        let undone = all.chunk_by(|revocation, other| revocation.grouping_key() == other.grouping_key()).filter(|same| !is_repeated(same));
+        let is_repeated = |same: &[Revocation]| {
+            same.iter().any(|revocation| revocation.in_effect && revocation.token_revocation().is_some())
+        };
+        let undone = all
+            .chunk_by(|revocation, other| revocation.grouping_key() == other.grouping_key())
+            .filter(|same| !is_repeated(same));
         let implied: Vec<Revocation> = undone.flatten().filter_map(Revocation::token_revocation).collect();
         if !implied.is_empty() {
             all.extend(implied);
@@ -288,7 +298,11 @@ impl Revocations {
     /// # Errors
     /// See [`AuthorLookupError`]. Nothing is left out in that case.
     pub fn without_author(&mut self, name: &str) -> Result<usize, AuthorLookupError> {
-        let authors = self.all.iter().map(|revocation| &revocation.author).chain(self.password_resets.iter().map(|revocation| &revocation.author));
+        let authors = self
+            .all
+            .iter()
+            .map(|revocation| &revocation.author)
+            .chain(self.password_resets.iter().map(|revocation| &revocation.author));
         let author = find_author(&authors.chain(self.histories.authors()).collect(), name)?;
         let before = self.in_effect_count;
         let mut left_out = std::mem::take(&mut self.left_out);
@@ -311,7 +325,8 @@ fn find_author(authors: &BTreeSet<&Arc<str>>, name: &str) -> Result<Arc<str>, Au
     let folded_name = folded(name);
     let matches_name = |author: &str| folded(author) == folded_name;
     let by_full_name = || authors.iter().filter(|author| matches_name(author));
-    let by_short_name = || authors.iter().filter(|author| author.split_once(' ').is_some_and(|(_, id)| matches_name(id)));
+    let by_short_name =
+        || authors.iter().filter(|author| author.split_once(' ').is_some_and(|(_, id)| matches_name(id)));
     let exact = authors.iter().find(|author| author.trim() == name.trim());
     let mut candidates: Vec<Arc<str>> = exact.into_iter().map(|author| Arc::clone(author)).collect();
     if candidates.is_empty() {
@@ -323,7 +338,9 @@ fn find_author(authors: &BTreeSet<&Arc<str>>, name: &str) -> Result<Arc<str>, Au
     let name = name.trim().to_owned();
     match candidates.as_slice() {
         [author] => Ok(Arc::clone(author)),
-        [] => Err(AuthorLookupError::Unknown { name, known: authors.iter().map(|author| Arc::clone(author)).collect() }),
+        [] => {
+            Err(AuthorLookupError::Unknown { name, known: authors.iter().map(|author| Arc::clone(author)).collect() })
+        }
         _ => Err(AuthorLookupError::Ambiguous { name, known: candidates }),
     }
 }

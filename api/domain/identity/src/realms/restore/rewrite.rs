@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use raft_store_core::{AbortError, StoredRecord};
 
 use crate::app_role::{RoleCatalogue, RoleCatalogues};
+use crate::aup::{AupDocument, AupDocuments};
 use crate::client::{Client, Clients};
 use crate::exchange::policy::{ExchangePolicies, ExchangePolicy};
 use crate::group::{Group, Groups};
@@ -16,8 +17,7 @@ use crate::organisation::{Organisation, Organisations};
 use crate::policy::{ScopePolicies, ScopePolicy};
 use crate::realm::{Realm, Realms};
 use crate::realm_scope::{RealmScope, RealmScopes};
-use crate::aup::{AupDocument, AupDocuments};
-use crate::user::{Email, Label, NameParts, UserStatus, User, Users};
+use crate::user::{Email, Label, NameParts, User, UserStatus, Users};
 
 /// The prefix of a new user name. A number follows.
 pub const SCRUBBED_USER_NAME_PREFIX: &str = "person-";
@@ -80,11 +80,15 @@ pub(crate) fn scrub_group(StoredRecord { row: old, .. }: StoredRecord<Groups>, _
     })
 }
 
-pub(crate) fn scrub_client(StoredRecord { row: old, .. }: StoredRecord<Clients>, number: u64) -> Result<Client, AbortError> {
+pub(crate) fn scrub_client(
+    StoredRecord { row: old, .. }: StoredRecord<Clients>,
+    number: u64,
+) -> Result<Client, AbortError> {
     // The URIs and scope paths of a self-registered client often identify its owner.
     let is_self_registered = old.dynamically_registered;
     let scrub_uris = |uris: Vec<String>| if is_self_registered { Vec::new() } else { uris };
-    let scopes = |scope: String| if is_self_registered { scrub_scope_paths(scope.split_whitespace()).join(" ") } else { scope };
+    let scopes =
+        |scope: String| if is_self_registered { scrub_scope_paths(scope.split_whitespace()).join(" ") } else { scope };
     Ok(Client {
         client_name: format!("Client {number}"),
         redirect_uris: scrub_uris(old.redirect_uris),
@@ -143,13 +147,20 @@ pub(crate) fn scrub_realm(StoredRecord { row, .. }: StoredRecord<Realms>, _: u64
     })
 }
 
-pub(crate) fn scrub_scope_policy(StoredRecord { row, .. }: StoredRecord<ScopePolicies>, _: u64) -> Result<ScopePolicy, AbortError> {
+pub(crate) fn scrub_scope_policy(
+    StoredRecord { row, .. }: StoredRecord<ScopePolicies>,
+    _: u64,
+) -> Result<ScopePolicy, AbortError> {
     let attribute_value = if row.attribute_value.is_empty() { String::new() } else { PLACEHOLDER.to_owned() };
-    let scopes = if row.account.is_empty() { row.scopes } else { scrub_scope_paths(row.scopes.iter().map(String::as_str)) };
+    let scopes =
+        if row.account.is_empty() { row.scopes } else { scrub_scope_paths(row.scopes.iter().map(String::as_str)) };
     Ok(ScopePolicy { description: String::new(), attribute_value, scopes, ..row })
 }
 
-pub(crate) fn scrub_aup(StoredRecord { row, .. }: StoredRecord<AupDocuments>, _: u64) -> Result<AupDocument, AbortError> {
+pub(crate) fn scrub_aup(
+    StoredRecord { row, .. }: StoredRecord<AupDocuments>,
+    _: u64,
+) -> Result<AupDocument, AbortError> {
     Ok(AupDocument { url: String::new(), text: PLACEHOLDER.to_owned(), description: String::new(), ..row })
 }
 
@@ -161,11 +172,17 @@ pub(crate) fn scrub_exchange_policy(
     Ok(row)
 }
 
-pub(crate) fn scrub_realm_scope(StoredRecord { row, .. }: StoredRecord<RealmScopes>, _: u64) -> Result<RealmScope, AbortError> {
+pub(crate) fn scrub_realm_scope(
+    StoredRecord { row, .. }: StoredRecord<RealmScopes>,
+    _: u64,
+) -> Result<RealmScope, AbortError> {
     Ok(RealmScope { description: String::new(), ..row })
 }
 
-pub(crate) fn scrub_catalogue(StoredRecord { mut row, .. }: StoredRecord<RoleCatalogues>, _: u64) -> Result<RoleCatalogue, AbortError> {
+pub(crate) fn scrub_catalogue(
+    StoredRecord { mut row, .. }: StoredRecord<RoleCatalogues>,
+    _: u64,
+) -> Result<RoleCatalogue, AbortError> {
     for role in row.roles.values_mut() {
         role.description.clear();
     }
@@ -173,7 +190,10 @@ pub(crate) fn scrub_catalogue(StoredRecord { mut row, .. }: StoredRecord<RoleCat
 }
 
 /// Scrubs an organisation. The copy has no identity sources, and an email domain can belong to a single individual.
-pub(crate) fn scrub_organisation(StoredRecord { row, .. }: StoredRecord<Organisations>, number: u64) -> Result<Organisation, AbortError> {
+pub(crate) fn scrub_organisation(
+    StoredRecord { row, .. }: StoredRecord<Organisations>,
+    number: u64,
+) -> Result<Organisation, AbortError> {
     Ok(Organisation {
         name: format!("Organisation {number}"),
         domains: (1..=row.domains.len()).map(|index| format!("domain-{index}.organisation-{number}.invalid")).collect(),

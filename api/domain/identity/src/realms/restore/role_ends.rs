@@ -9,12 +9,12 @@ use serde_json::json;
 
 use super::end_dates::{HeldEndDateError, HeldEndDateStatus};
 use super::hold::HoldPlan;
-use super::restriction::StateComparison;
 use super::paged_scan::PagedScan;
-use crate::access::{self, WriteAccess, Caller, Permission};
+use super::restriction::StateComparison;
+use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::app_role::{RoleAssignment, RoleAssignments, RoleName};
 use crate::ids::{RealmId, UserId};
-use crate::role::{self, AnyRole, RoleGrant, RoleGrants, RoleHolder, Role};
+use crate::role::{self, AnyRole, Role, RoleGrant, RoleGrants, RoleHolder};
 use crate::{TxResult, reject, tables, user};
 
 /// The held end date of a role. Times are cluster time in ms.
@@ -90,8 +90,10 @@ impl AnyRoleGrant {
                 (if is_user { "user.grant_role" } else { "group.grant_role" }, 0)
             }
             Self::Application(role, row) => {
-                let _ =
-                    tx.put::<RoleAssignments>((realm.clone(), *holder, role.clone()), RoleAssignment { ends_ms, ..*row })?;
+                let _ = tx.put::<RoleAssignments>(
+                    (realm.clone(), *holder, role.clone()),
+                    RoleAssignment { ends_ms, ..*row },
+                )?;
                 (if is_user { "user.grant_app_role" } else { "group.grant_app_role" }, row.starts_ms)
             }
         };
@@ -99,7 +101,12 @@ impl AnyRoleGrant {
         allowed.record_event(tx, event_name, &holder.to_string(), changes)
     }
 
-    fn revoke(&self, tx: &mut Tx<'_>, (realm, holder, _): &HeldRoleKey, allowed: &WriteAccess<'_>) -> Result<(), AbortError> {
+    fn revoke(
+        &self,
+        tx: &mut Tx<'_>,
+        (realm, holder, _): &HeldRoleKey,
+        allowed: &WriteAccess<'_>,
+    ) -> Result<(), AbortError> {
         match self {
             Self::Administrative(role, _) => role::delete_grant(tx, realm, *role, *holder, allowed).map(drop),
             Self::Application(role, _) => {
@@ -201,12 +208,18 @@ pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) 
 }
 
 /// Returns the role grant of a held date, unless it was revoked or given another end date since the restore.
-fn find_unchanged_grant(read: &impl Read, held: &StoredRecord<HeldRoleEnds>) -> Result<Option<AnyRoleGrant>, AbortError> {
+fn find_unchanged_grant(
+    read: &impl Read,
+    held: &StoredRecord<HeldRoleEnds>,
+) -> Result<Option<AnyRoleGrant>, AbortError> {
     Ok(AnyRoleGrant::get(read, &held.key)?.filter(|grant| grant.ends_ms() == held.row.extended_ms))
 }
 
 /// Returns the current status of the role of a held date.
-pub(crate) fn held_role_end_status(read: &impl Read, held: &StoredRecord<HeldRoleEnds>) -> Result<HeldEndDateStatus, AbortError> {
+pub(crate) fn held_role_end_status(
+    read: &impl Read,
+    held: &StoredRecord<HeldRoleEnds>,
+) -> Result<HeldEndDateStatus, AbortError> {
     let current_end_ms = AnyRoleGrant::get(read, &held.key)?.map(|grant| grant.ends_ms());
     Ok(HeldEndDateStatus { current_end_ms, is_superseded: find_unchanged_grant(read, held)?.is_none() })
 }
@@ -223,7 +236,11 @@ pub fn drop_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -
     Ok(TxDecision::Commit(Ok(())))
 }
 
-fn record_drop(tx: &mut Tx<'_>, held: &StoredRecord<HeldRoleEnds>, allowed: &WriteAccess<'_>) -> Result<(), AbortError> {
+fn record_drop(
+    tx: &mut Tx<'_>,
+    held: &StoredRecord<HeldRoleEnds>,
+    allowed: &WriteAccess<'_>,
+) -> Result<(), AbortError> {
     let changes = json!({ "role": held.key.2.to_string(), "end_ms": held.row.end_ms });
     allowed.record_event(tx, "held_end_date.drop_role", &held.key.1.to_string(), changes)
 }

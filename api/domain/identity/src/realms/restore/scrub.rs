@@ -4,13 +4,15 @@
 //! copied, keeping only the records that [`Stays`](super::Stays) accepts. The keys and secrets that a realm needs are
 //! stored by [`renew`](super::renew).
 
-use raft_store_core::{AbortError, IndexSet as _, Key as _, ClusterLevel, Read as _, SetList as _, StoredRecord, Table, View};
+use raft_store_core::{
+    AbortError, ClusterLevel, IndexSet as _, Key as _, Read as _, SetList as _, StoredRecord, Table, View,
+};
 
 use super::diff::realm_of;
 use super::latest;
 use super::lifecycle::{RestoreStep, ScrubAction};
-use super::rewrite::SCRUBBED_USER_NAME_PREFIX;
 use super::paged_scan::PagedScan;
+use super::rewrite::SCRUBBED_USER_NAME_PREFIX;
 use crate::tables::{self, LIFECYCLES};
 use crate::text::fold;
 use crate::user::{User, Users};
@@ -88,7 +90,8 @@ pub fn scrub_steps<'a>(past: &View<'_>, last: &'a View<'a>) -> Result<(Vec<Resto
 /// Returns the steps that clear user names which could collide with a generated name. User names are unique, so these
 /// must be released first.
 fn release_user_names(view: &View<'_>) -> Result<Vec<RestoreStep<'static>>, AbortError> {
-    let has_conflicting_name = |user: &StoredRecord<Users>| fold::user_name(&user.row.user_name).starts_with(SCRUBBED_USER_NAME_PREFIX);
+    let has_conflicting_name =
+        |user: &StoredRecord<Users>| fold::user_name(&user.row.user_name).starts_with(SCRUBBED_USER_NAME_PREFIX);
     let clear_name: Rewriter<Users> = |user, _| Ok(User { user_name: String::new(), ..user.row });
     Ok(rewrite_matching_steps::<Users>(view, has_conflicting_name, clear_name)?.0)
 }
@@ -120,7 +123,8 @@ fn rewrite_matching_steps<T: Table>(
             for (key, number) in &records {
                 if let Some(record) = tx.get::<T>(key)? {
                     let row = rewriter(record, *number)?;
-                    tx.put::<T>(key.clone(), row)?.map_err(|_| AbortError::corrupt("a generated name is already taken"))?;
+                    tx.put::<T>(key.clone(), row)?
+                        .map_err(|_| AbortError::corrupt("a generated name is already taken"))?;
                 }
             }
             Ok(())

@@ -4,8 +4,8 @@
 use raft_store_core::{AbortError, AuditChain, StoredRecord, Tx, View};
 use serde_json::json;
 
-use super::scrub::ScrubCounts;
 use super::paged_scan::PagedScan;
+use super::scrub::ScrubCounts;
 use crate::access::Caller;
 use crate::client::IdTokenAlg;
 use crate::ids::{Kid, RealmId, UserId};
@@ -30,7 +30,10 @@ pub struct GeneratedRealmSecrets {
 ///
 /// # Errors
 /// The inner result is an error when key generation fails, the outer one when storage fails.
-pub fn generate_realm_secrets(view: &View<'_>, fill: &dyn Fn(&mut [u8])) -> Result<Result<Vec<GeneratedRealmSecrets>, KeyError>, AbortError> {
+pub fn generate_realm_secrets(
+    view: &View<'_>,
+    fill: &dyn Fn(&mut [u8]),
+) -> Result<Result<Vec<GeneratedRealmSecrets>, KeyError>, AbortError> {
     let generate_for = |realm: StoredRecord<Realms>| {
         let eddsa = realm.row.id_token_algs.contains(&IdTokenAlg::EdDsa.stored()).then_some(SigningAlg::EdDsa);
         let key = |alg: SigningAlg| {
@@ -87,7 +90,11 @@ pub fn list_password_batches(view: &View<'_>) -> Result<Vec<Vec<(RealmId, UserId
 ///
 /// # Errors
 /// When storage fails.
-pub fn set_shared_password(tx: &mut Tx<'_>, users: &[(RealmId, UserId)], hash: &PasswordHash) -> Result<(), AbortError> {
+pub fn set_shared_password(
+    tx: &mut Tx<'_>,
+    users: &[(RealmId, UserId)],
+    hash: &PasswordHash,
+) -> Result<(), AbortError> {
     let now = raft_store_core::Read::now(tx).0;
     users.iter().try_for_each(|(realm, user)| password::put(tx, realm, *user, hash, now))
 }

@@ -4,10 +4,10 @@ use raft_store_core::layout::{self, KeyKind};
 use raft_store_core::{Keyspace, Read as _, TableId};
 
 use super::{
-    ScrubCounts, ScrubFilter, extract_omissions, generate_realm_secrets, set_shared_password, audit_scrub, list_password_batches, store_realm_secrets, scrub_steps,
-    summarise_scrub,
+    ScrubCounts, ScrubFilter, audit_scrub, extract_omissions, generate_realm_secrets, list_password_batches,
+    scrub_steps, set_shared_password, store_realm_secrets, summarise_scrub,
 };
-use crate::app_role::{RoleAssignment, RoleAssignments, RoleCatalogue, RoleDefinition, RoleCatalogues, RoleName};
+use crate::app_role::{RoleAssignment, RoleAssignments, RoleCatalogue, RoleCatalogues, RoleDefinition, RoleName};
 use crate::client::{Client, ClientPatch, Clients};
 use crate::exchange::policy::{ExchangePolicies, ExchangePolicy, ExchangePolicyId};
 use crate::group::{Group, Groups, Membership, Memberships};
@@ -26,8 +26,8 @@ use crate::session::{Session, Sessions};
 use crate::tables;
 use crate::testing::{TestRealm, id, root, vo};
 use crate::user::{
-    PostalAddress, Attribute, Certificate, Email, EnterpriseAttributes, Label, LinkedIdentity, NameParts, Phone, Photo, ExternalRole, SshKey,
-    UserStatus, User, Users,
+    Attribute, Certificate, Email, EnterpriseAttributes, ExternalRole, Label, LinkedIdentity, NameParts, Phone, Photo,
+    PostalAddress, SshKey, User, UserStatus, Users,
 };
 use crate::voms::{self, NewSignerKey, VoSettings};
 
@@ -122,8 +122,13 @@ fn setup() -> TestRealm {
             ..Client::default()
         };
         let _ = tx.put::<Clients>((vo(), id("own")), client).unwrap();
-        let policy =
-            ScopePolicy { description: secret_marker(), all_scopes: true, rule: 1, matching: 1, ..ScopePolicy::default() };
+        let policy = ScopePolicy {
+            description: secret_marker(),
+            all_scopes: true,
+            rule: 1,
+            matching: 1,
+            ..ScopePolicy::default()
+        };
         let personal = ScopePolicy {
             account: vec![1; 16],
             all_scopes: false,
@@ -134,7 +139,12 @@ fn setup() -> TestRealm {
         };
         let _ = tx.put::<ScopePolicies>((vo(), PolicyId(77)), policy).unwrap();
         let _ = tx.put::<ScopePolicies>((vo(), PolicyId(78)), personal).unwrap();
-        let rules = crate::aup::AupDocument { url: secret_marker(), text: secret_marker(), description: secret_marker(), ..Default::default() };
+        let rules = crate::aup::AupDocument {
+            url: secret_marker(),
+            text: secret_marker(),
+            description: secret_marker(),
+            ..Default::default()
+        };
         let _ = tx.put::<crate::aup::AupDocuments>(vo(), rules).unwrap();
         let realm = tx.get::<Realms>(&vo()).unwrap().unwrap().row;
         let help = Realm { support_mail: secret_marker(), support_url: secret_marker(), ..realm };
@@ -165,7 +175,9 @@ fn put_authorization_records(tx: &mut raft_store_core::Tx<'_>) {
     tx.put::<RealmScopes>((vo(), RealmScopeId(99)), scope).unwrap().unwrap();
     let policy = ExchangePolicy { description: secret_marker(), ..ExchangePolicy::default() };
     tx.put::<ExchangePolicies>((vo(), ExchangePolicyId(99)), policy).unwrap().unwrap();
-    tx.put::<PolicyFiles>((vo(), id("robot"), "a.cedar".into(), 1), PolicyFile { text: secret_marker() }).unwrap().unwrap();
+    tx.put::<PolicyFiles>((vo(), id("robot"), "a.cedar".into(), 1), PolicyFile { text: secret_marker() })
+        .unwrap()
+        .unwrap();
     let email = "s3cret-1@example.org".to_owned();
     let request = RegistrationRequest { email, status: 1, ends_ms: u64::MAX, ..RegistrationRequest::default() };
     tx.put::<RegistrationRequests>((vo(), crate::RequestId([3; 16])), request).unwrap().unwrap();
@@ -177,7 +189,8 @@ fn copy_has_every_table_that_its_summary_does_not_list_as_missing() {
     let summary = fixture.store.with_view(summarise_scrub).unwrap();
     run_scrub(&fixture);
     let (dump, mut filter) = (fixture.store.kv().dump(), ScrubFilter::default());
-    let copied: Vec<_> = dump.iter().filter(|(space, key, _)| *space == Keyspace::State && filter.should_copy(key)).collect();
+    let copied: Vec<_> =
+        dump.iter().filter(|(space, key, _)| *space == Keyspace::State && filter.should_copy(key)).collect();
     let has = |keys: &[&(Keyspace, Vec<u8>, Vec<u8>)], kind: KeyKind, id: u16| {
         keys.iter().any(|(_, key, _)| KeyKind::from_key(key) == Some(kind) && layout::parse_id(key) == Some(id))
     };
@@ -234,11 +247,14 @@ fn copied_records_contain_no_personal_data() {
 
     let dump = fixture.store.kv().dump();
     let mut filter = ScrubFilter::default();
-    let left: Vec<_> = dump.iter().filter(|(space, key, _)| *space == Keyspace::State && filter.should_copy(key)).collect();
+    let left: Vec<_> =
+        dump.iter().filter(|(space, key, _)| *space == Keyspace::State && filter.should_copy(key)).collect();
     let holds = |bytes: &[u8], wanted: &[u8]| bytes.windows(wanted.len()).any(|window| window == wanted);
     let rows = |table: TableId| {
         left.iter()
-            .filter(|(_, key, _)| KeyKind::from_key(key) == Some(KeyKind::Row) && layout::parse_id(key) == Some(table.0))
+            .filter(|(_, key, _)| {
+                KeyKind::from_key(key) == Some(KeyKind::Row) && layout::parse_id(key) == Some(table.0)
+            })
             .count()
     };
     assert_eq!((rows(tables::VOS), rows(tables::VO_SIGNERS)), (1, 0), "a VO goes along, but not what signs for it");

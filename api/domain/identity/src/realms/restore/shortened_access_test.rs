@@ -2,13 +2,15 @@
 
 use raft_store_core::{AuditChain, TxDecision};
 
-use super::testing::{begin_restore, set_account_end, find_revocations, count_by_kind, load_user, fork_restore_point, repeat_all, setup};
+use super::testing::{
+    begin_restore, count_by_kind, find_revocations, fork_restore_point, load_user, repeat_all, set_account_end, setup,
+};
 use super::*;
 use crate::audit;
 use crate::authorize::testing::ANNA;
 use crate::group::{self, NewGroup};
 use crate::ids::GroupId;
-use crate::role::{self, RoleHolder, Role};
+use crate::role::{self, Role, RoleHolder};
 use crate::session::testing::create_user;
 use crate::testing::{TestRealm, root, vo};
 use crate::user::Provenance;
@@ -109,7 +111,8 @@ fn revoked_application_role_stays_revoked() {
     let has = |fixture: &TestRealm| fixture.store.with_view(|view| view.get::<RoleAssignments>(&at)).unwrap().is_some();
     let last = setup();
     create_user(&last, ANNA, "anna", None);
-    let given = last.store.run(|tx| Ok(TxDecision::Commit(tx.put::<RoleAssignments>(at.clone(), RoleAssignment::default())?)));
+    let given =
+        last.store.run(|tx| Ok(TxDecision::Commit(tx.put::<RoleAssignments>(at.clone(), RoleAssignment::default())?)));
     given.unwrap().unwrap();
     let past = fork_restore_point(&last);
     let withdrawn = last.store.run(|tx| {

@@ -22,7 +22,11 @@ pub fn check_signing(view: &View<'_>) -> Result<Vec<String>, AbortError> {
     Ok(errors)
 }
 
-fn sign_and_verify(view: &View<'_>, keys: &KeyCache, realm: &StoredRecord<Realms>) -> Result<Result<(), String>, AbortError> {
+fn sign_and_verify(
+    view: &View<'_>,
+    keys: &KeyCache,
+    realm: &StoredRecord<Realms>,
+) -> Result<Result<(), String>, AbortError> {
     let signer = match keys.signer(view, &realm.key, realm.row.access_token_alg()?)? {
         Ok(signer) => signer,
         Err(none) => return Ok(Err(none.to_string())),

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use raft_store_core::{AbortError, Read, Tx};
 use serde_json::{Value, json};
 
-use crate::access::{WriteAccess, Caller};
+use crate::access::{Caller, WriteAccess};
 use crate::ids::RealmId;
 use crate::keys::{self, KeyState, SigningKeys};
 use crate::{realm, voms};
@@ -21,7 +21,12 @@ pub fn copy_signing_keys(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> 
     if changed {
         let kids: Vec<String> = keys::list(tx, realm)?.into_iter().map(|key| key.key.1.to_string()).collect();
         let changes = json!({ "keys": kids });
-        WriteAccess::from_verified_secret(realm, &Caller::system()).record_event(tx, "restore.signing_keys", realm.as_str(), changes)?;
+        WriteAccess::from_verified_secret(realm, &Caller::system()).record_event(
+            tx,
+            "restore.signing_keys",
+            realm.as_str(),
+            changes,
+        )?;
     }
     Ok(changed)
 }
@@ -29,7 +34,12 @@ pub fn copy_signing_keys(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> 
 /// Copies the signers of a realm's VOs from the last state, because sites know only those.
 pub(super) fn copy_vo_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<(), AbortError> {
     for vo in voms::copy_latest_signers(tx, last, realm)? {
-        WriteAccess::from_verified_secret(realm, &Caller::system()).record_event(tx, "restore.vo_signer", vo.as_str(), Value::Null)?;
+        WriteAccess::from_verified_secret(realm, &Caller::system()).record_event(
+            tx,
+            "restore.vo_signer",
+            vo.as_str(),
+            Value::Null,
+        )?;
     }
     Ok(())
 }

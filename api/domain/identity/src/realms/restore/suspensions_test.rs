@@ -2,7 +2,7 @@
 
 use raft_store_core::{Read as _, View};
 
-use super::testing::{find_revocations, is_active, plan_restore, fork_restore_point, restore, setup};
+use super::testing::{find_revocations, fork_restore_point, is_active, plan_restore, restore, setup};
 use super::{RawAuditEvent, Revocations, collect_revocations};
 use crate::authorize::testing::ANNA;
 use crate::ids::SourceId;
@@ -50,7 +50,9 @@ fn build_states(before: &[StatusChange], after: &[StatusChange]) -> (TestRealm, 
 fn find_revocations_without_events(past: &TestRealm, last: &TestRealm) -> Revocations {
     let pruned =
         |view: &View<'_>| RawAuditEvent { chain: "vo", body: &[], revision: view.revision(), stamp: view.now() };
-    past.store.with_view(|past| Ok(last.store.with_view(|last| collect_revocations(past, last, [pruned(last)])).unwrap())).unwrap()
+    past.store
+        .with_view(|past| Ok(last.store.with_view(|last| collect_revocations(past, last, [pruned(last)])).unwrap()))
+        .unwrap()
 }
 
 #[test]
@@ -80,6 +82,10 @@ fn the_identity_source_can_lift_its_suspension_if_no_other_remains() {
 #[test]
 fn a_later_suspension_by_the_identity_source_of_a_suspended_user_is_listed() {
     let (past, last) = build_states(&[AdminSuspends], &[SourceSuspends]);
-    let listed: Vec<_> = plan_restore(&past, &last, find_revocations(&past, &last)).reverted.into_iter().map(|restriction| restriction.change).collect();
+    let listed: Vec<_> = plan_restore(&past, &last, find_revocations(&past, &last))
+        .reverted
+        .into_iter()
+        .map(|restriction| restriction.change)
+        .collect();
     assert_eq!(listed, ["also suspended by the identity source"]);
 }

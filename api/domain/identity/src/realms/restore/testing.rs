@@ -3,8 +3,8 @@
 use raft_store_core::{AuditChain, Read as _, Revision, TxDecision, View};
 
 use super::{
-    IncarnationTag, RevocationKind, RestorePlan, RestoreInfo, RawAuditEvent, Revocation, Revocations, begin_incarnation, repeat, summary,
-    collect_revocations,
+    IncarnationTag, RawAuditEvent, RestoreInfo, RestorePlan, Revocation, RevocationKind, Revocations,
+    begin_incarnation, collect_revocations, repeat_revocation, summarise_revocations,
 };
 use crate::client::ClientPatch;
 use crate::ids::UserId;
@@ -61,12 +61,17 @@ pub(crate) fn find_revocations(past: &TestRealm, last: &TestRealm) -> Revocation
     let shipped = chains.iter().flat_map(|(chain, events)| {
         events.iter().map(|event| RawAuditEvent { chain, body: &event.body, revision: event.index, stamp: event.stamp })
     });
-    past.store.with_view(|past| Ok(last.store.with_view(|last| collect_revocations(past, last, shipped)).unwrap())).unwrap()
+    past.store
+        .with_view(|past| Ok(last.store.with_view(|last| collect_revocations(past, last, shipped)).unwrap()))
+        .unwrap()
 }
 
 /// Returns the plan for restoring the state `past`.
 pub(crate) fn plan_restore(past: &TestRealm, last: &TestRealm, revocations: Revocations) -> RestorePlan {
-    past.store.with_view(|past| Ok(last.store.with_view(|last| RestorePlan::new(past, last, revocations)))).unwrap().unwrap()
+    past.store
+        .with_view(|past| Ok(last.store.with_view(|last| RestorePlan::new(past, last, revocations))))
+        .unwrap()
+        .unwrap()
 }
 
 /// Restores the state `past` with all steps of its plan.
@@ -91,7 +96,9 @@ const MAX_MUTATIONS: usize = 16;
 pub(crate) fn repeat_all(new: &TestRealm, last: &TestRealm, revocations: &[Revocation]) -> usize {
     let changes = |revocation: &&Revocation| {
         let decide = |changed| if changed { TxDecision::Commit(true) } else { TxDecision::NoWrite(false) };
-        let result = last.store.with_view(|last| Ok(new.store.run(|tx| repeat_revocation(tx, last, revocation).map(decide)).unwrap()));
+        let result = last
+            .store
+            .with_view(|last| Ok(new.store.run(|tx| repeat_revocation(tx, last, revocation).map(decide)).unwrap()));
         assert!(new.store.last_entry_size().mutations <= MAX_MUTATIONS, "{revocation:?}");
         result.unwrap()
     };

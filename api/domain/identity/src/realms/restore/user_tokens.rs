@@ -6,7 +6,7 @@ use std::sync::Arc;
 use raft_store_core::{AbortError, Read as _, Revision, View};
 
 use super::kind::RevocationKind;
-use super::revocation::{RevocationTarget, Revocation};
+use super::revocation::{Revocation, RevocationTarget};
 use crate::ids::{RealmId, UserId};
 use crate::user::{self, User, UserNotBefore};
 

@@ -4,9 +4,9 @@ use raft_store_core::{AbortError, AuditChain, Read, Revision, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::compare::{SettingDifference, diff};
-use super::record::{BackupSchedule, ClusterSettings, PreviousSettings, LatestSettings, SettingsVersion, encode};
+use super::record::{BackupSchedule, ClusterSettings, LatestSettings, PreviousSettings, SettingsVersion, encode};
 use crate::access::Caller;
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::realm::SettingError;
 use crate::{TxResult, event, reject};
 
@@ -48,7 +48,9 @@ pub fn update(
     if_revision: Option<Revision>,
     caller: &Caller,
 ) -> TxResult<(), SettingsError> {
-    let Some(newest) = load_for_update(tx, if_revision, caller)? else { return reject(SettingsError::ConcurrentChange) };
+    let Some(newest) = load_for_update(tx, if_revision, caller)? else {
+        return reject(SettingsError::ConcurrentChange);
+    };
     let mut settings = newest.settings()?;
     edit(&mut settings);
     if let Some(backup) = &mut settings.backup {
@@ -87,11 +89,15 @@ pub fn roll_back(
     if_revision: Option<Revision>,
     caller: &Caller,
 ) -> TxResult<(), SettingsError> {
-    let Some(newest) = load_for_update(tx, if_revision, caller)? else { return reject(SettingsError::ConcurrentChange) };
+    let Some(newest) = load_for_update(tx, if_revision, caller)? else {
+        return reject(SettingsError::ConcurrentChange);
+    };
     if version == newest.version && version > 0 {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    let Some(previous) = tx.get::<PreviousSettings>(&version)? else { return reject(SettingsError::VersionNotFound(version)) };
+    let Some(previous) = tx.get::<PreviousSettings>(&version)? else {
+        return reject(SettingsError::VersionNotFound(version));
+    };
     write_version(tx, newest, previous.row.settings()?, &previous.row.settings, "settings.roll_back", caller)
 }
 
@@ -101,7 +107,12 @@ pub fn roll_back(
 ///
 /// # Errors
 /// Only an [`AbortError`], which the caller must propagate.
-pub fn save_backup_mark(tx: &mut Tx<'_>, to: &str, mark: &str, caller: &Caller) -> Result<TxDecision<bool>, AbortError> {
+pub fn save_backup_mark(
+    tx: &mut Tx<'_>,
+    to: &str,
+    mark: &str,
+    caller: &Caller,
+) -> Result<TxDecision<bool>, AbortError> {
     caller.require_operator()?;
     let Some(newest) = super::load_latest_version(tx)? else { return Ok(TxDecision::NoWrite(false)) };
     let mut settings = newest.row.settings()?;
@@ -122,9 +133,14 @@ pub fn save_backup_mark(tx: &mut Tx<'_>, to: &str, mark: &str, caller: &Caller) 
 
 /// Returns the latest version, or an empty one if there is none. Returns `None` if its revision is not the expected
 /// one.
-fn load_for_update(tx: &Tx<'_>, expected: Option<Revision>, caller: &Caller) -> Result<Option<SettingsVersion>, AbortError> {
+fn load_for_update(
+    tx: &Tx<'_>,
+    expected: Option<Revision>,
+    caller: &Caller,
+) -> Result<Option<SettingsVersion>, AbortError> {
     caller.require_operator()?;
-    let (row, revision) = super::load_latest_version(tx)?.map(|stored| (stored.row, stored.revision)).unwrap_or_default();
+    let (row, revision) =
+        super::load_latest_version(tx)?.map(|stored| (stored.row, stored.revision)).unwrap_or_default();
     Ok(expected.is_none_or(|expected| expected == revision).then_some(row))
 }
 
@@ -155,7 +171,11 @@ fn write_version(
     // Log stores require one type per field, but settings have values of all types.
     let to_text = |value: Value| if value.is_null() || value.is_string() { value } else { value.to_string().into() };
     let changed = diff(&old, &settings).into_iter();
-    let changed = changed.map(|SettingDifference { name, old, new }| SettingDifference { name, old: to_text(old), new: to_text(new) });
+    let changed = changed.map(|SettingDifference { name, old, new }| SettingDifference {
+        name,
+        old: to_text(old),
+        new: to_text(new),
+    });
     let changed = json!({ "settings": changed.collect::<Vec<_>>() });
     event::record(tx, &AuditChain::Cluster, event_name, &version.to_string(), changed, caller)?;
     let author = caller.name().to_owned();

@@ -48,7 +48,9 @@ pub fn load_drill_status(read: &impl Read) -> Result<DrillStatus, AbortError> {
     let Some(newest) = super::load_latest_version(read)? else { return Ok(DrillStatus::default()) };
     let last = newest.row.drill.clone().unwrap_or_default();
     let succeeded_ms = Some(last.succeeded_ms).filter(|ms| *ms > 0);
-    let Some((_, interval)) = drill_schedule(&newest.row)? else { return Ok(DrillStatus { succeeded_ms, ..DrillStatus::default() }) };
+    let Some((_, interval)) = drill_schedule(&newest.row)? else {
+        return Ok(DrillStatus { succeeded_ms, ..DrillStatus::default() });
+    };
     // A drill that never finishes is as bad as one that fails.
     let since = succeeded_ms.unwrap_or(newest.row.changed_ms);
     let is_late = read.now().0 > since.saturating_add(2 * interval);

@@ -61,7 +61,7 @@ fn status_reports_failed_and_overdue_drills() {
     fixture.0.set_now(START.plus_ms(3 * HOUR + 2 * DAY));
     assert!(drill_status(&fixture).failure.is_empty());
     fixture.0.set_now(START.plus_ms(3 * HOUR + 2 * DAY + 1));
-    assert!(drill_status(&fixture).failure.contains("twice the time"));
+    assert!(drill_status(&fixture).failure.contains("twice the configured interval"));
     fixture.edit(|backup| backup.drill_every_seconds = None).unwrap();
     assert!(drill_status(&fixture).failure.is_empty() && !is_due(&fixture));
 }

@@ -18,10 +18,10 @@ mod tests;
 
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 
-pub use change::{KEPT_VERSIONS, SettingsError, find_new_backup_target, save_backup_mark, roll_back, update};
+pub use change::{KEPT_VERSIONS, SettingsError, find_new_backup_target, roll_back, save_backup_mark, update};
 pub use compare::{SettingDifference, diff};
 pub use drill::{DrillStatus, find_due_drill, load_drill_status, save_drill_result};
-pub use record::{BackupSchedule, ClusterSettings, PreviousSettings, LatestSettings, SettingsVersion};
+pub use record::{BackupSchedule, ClusterSettings, LatestSettings, PreviousSettings, SettingsVersion};
 
 /// Returns the settings that are in effect. Reads one key.
 ///

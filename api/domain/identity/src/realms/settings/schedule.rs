@@ -52,7 +52,8 @@ impl BackupSchedule {
             let path = backup_target::parse_path(&self.credentials_file);
             self.credentials_file = path.map_err(|requirement| invalid("backup.credentials_file", requirement))?;
         }
-        self.recipients = parse_recipients(&self.recipients).map_err(|requirement| invalid("backup.recipients", &requirement))?;
+        self.recipients =
+            parse_recipients(&self.recipients).map_err(|requirement| invalid("backup.recipients", &requirement))?;
 
         let every = u64::from(self.every_seconds);
         check_range("backup.every", every, Self::MIN_EVERY_SECONDS, Self::MAX_EVERY_SECONDS, format_duration)?;
@@ -62,18 +63,33 @@ impl BackupSchedule {
             check_range("backup.keep_for", keep_for, every, Self::MAX_KEEP_FOR_SECONDS, format_duration)?;
         }
         if let Some(every) = self.drill_every_seconds {
-            check_range("backup.drill_every", every.into(), Self::MIN_EVERY_SECONDS, Self::MAX_DRILL_EVERY_SECONDS, format_duration)?;
+            check_range(
+                "backup.drill_every",
+                every.into(),
+                Self::MIN_EVERY_SECONDS,
+                Self::MAX_DRILL_EVERY_SECONDS,
+                format_duration,
+            )?;
         }
         check_range("backup.ship_log", self.ship_log_seconds.into(), 1, Self::MAX_SHIP_LOG_SECONDS, format_duration)?;
         check_range("backup.log_cap", self.log_cap_bytes, Self::MIN_LOG_CAP_BYTES, Self::MAX_LOG_CAP_BYTES, format_size)
     }
 }
 
-fn check_range(name: &'static str, value: u64, min: u64, max: u64, format_value: fn(u64) -> String) -> Result<(), SettingError> {
+fn check_range(
+    name: &'static str,
+    value: u64,
+    min: u64,
+    max: u64,
+    format_value: fn(u64) -> String,
+) -> Result<(), SettingError> {
     if (min..=max).contains(&value) {
         return Ok(());
     }
-    Err(SettingError { name, expected: format!("between {} and {}, not {}", format_value(min), format_value(max), format_value(value)) })
+    Err(SettingError {
+        name,
+        expected: format!("between {} and {}, not {}", format_value(min), format_value(max), format_value(value)),
+    })
 }
 
 /// Formats a number with the largest unit that divides it.

@@ -3,7 +3,7 @@ use std::sync::Arc;
 use prost::Message;
 use raft_store_core::apply::ApplyPosition;
 use raft_store_core::memory::MemoryStore;
-use raft_store_core::{Batch, Kv as _, ClusterLevel, Revision, StoreError, Tx};
+use raft_store_core::{Batch, ClusterLevel, Kv as _, Revision, StoreError, Tx};
 use serde_json::{Value, json};
 
 use super::*;
@@ -100,7 +100,10 @@ fn update_with_a_stale_revision_is_rejected() {
     assert_eq!(fixture.backup().keep, 8);
     // Before the first change, the revision is zero.
     let first = |tx: &mut Tx<'_>| update(tx, |_| (), Some(Revision(0)), &root());
-    assert_eq!((SettingsFixture::new().transact(first), fixture.transact(first)), (Ok(()), Err(SettingsError::ConcurrentChange)));
+    assert_eq!(
+        (SettingsFixture::new().transact(first), fixture.transact(first)),
+        (Ok(()), Err(SettingsError::ConcurrentChange))
+    );
 }
 
 #[test]
@@ -154,7 +157,7 @@ fn mark_belongs_to_its_backup_target() {
 fn invalid_schedules_are_rejected() {
     let fixture = SettingsFixture::with_schedule();
     let table: [(ScheduleEdit, &str); 17] = [
-        (|backup| backup.to.clear(), "backup.to must be the full path of a folder"),
+        (|backup| backup.to.clear(), "backup.to must be the full path of a directory"),
         (|backup| backup.to = "s3://k:s3cret@bucket/a".into(), "backup.to must be without user, password and key"),
         (|backup| backup.credentials_file = "s3cret".into(), "backup.credentials_file must be a full path"),
         (|backup| backup.every_seconds = 9, "between 10 seconds and 31 days, not 9 seconds"),

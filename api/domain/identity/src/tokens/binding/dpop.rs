@@ -101,7 +101,8 @@ impl DpopProof {
         possession: ProofOfPossession,
     ) -> Result<Result<ProofOfPossession, DpopError>, AbortError> {
         let at = |seconds: u64| Timestamp(seconds.saturating_mul(1000));
-        let (valid_from, valid_until) = (at(self.iat.saturating_sub(LEEWAY_SECONDS)), at(self.iat.saturating_add(LEEWAY_SECONDS)));
+        let (valid_from, valid_until) =
+            (at(self.iat.saturating_sub(LEEWAY_SECONDS)), at(self.iat.saturating_add(LEEWAY_SECONDS)));
         if tx.now() < valid_from || tx.now() >= valid_until {
             return Ok(Err(DpopError::OutsideTimeWindow));
         }
@@ -119,8 +120,9 @@ impl DpopProof {
 /// request is not used.
 fn is_expected_url(htu: &str, realm: &Realm, path: &str) -> bool {
     let Ok(url) = Url::parse(htu) else { return false };
-    let has_origin =
-        |origin: &str| Url::parse(origin).is_ok_and(|expected| expected[..Position::BeforePath] == url[..Position::BeforePath]);
+    let has_origin = |origin: &str| {
+        Url::parse(origin).is_ok_and(|expected| expected[..Position::BeforePath] == url[..Position::BeforePath])
+    };
     let mut hosts = realm.hosts.iter().chain([&realm.certificate_host]);
     let url_path = &url[Position::BeforePath..];
     (url_path == path || crate::tokens::endpoints::resolve_issuer_relative(&realm.issuer, url_path) == Some(path))

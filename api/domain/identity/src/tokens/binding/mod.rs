@@ -51,7 +51,9 @@ pub enum MissingBindingError {
     #[error("this client's tokens are bound to a key: send a DPoP proof")]
     Key,
     /// A client certificate is required. See [`Confirmation::Certificate`].
-    #[error("this client's tokens are bound to a certificate: present one at the endpoint listed in mtls_endpoint_aliases")]
+    #[error(
+        "this client's tokens are bound to a certificate: present one at the endpoint listed in mtls_endpoint_aliases"
+    )]
     Certificate,
 }
 

@@ -7,10 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::{is_entry_valid, list};
+use crate::access_blocker::AccessMethod;
 use crate::client::{self, Clients};
 use crate::grant;
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::access_blocker::AccessMethod;
 use crate::refresh::FamiliesOfUser;
 use crate::scope::{MAX_SCOPES, ScopeList};
 
@@ -87,7 +87,11 @@ impl ClientAccessRecords {
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn list_client_access(read: &impl Read, realm: &RealmId, user: UserId) -> Result<ClientAccessList, AbortError> {
+pub(crate) fn list_client_access(
+    read: &impl Read,
+    realm: &RealmId,
+    user: UserId,
+) -> Result<ClientAccessList, AbortError> {
     let mut by_client: BTreeMap<ClientId, ClientAccessRecords> = BTreeMap::new();
     for consent in list(read, realm, user)? {
         let Some(client) = client::get(read, realm, &consent.key.2)? else { continue };
@@ -98,7 +102,13 @@ pub(crate) fn list_client_access(read: &impl Read, realm: &RealmId, user: UserId
             records.audiences.extend(entry.audiences.iter().cloned());
         }
         if let Some(exchange) = consent.row.exchange.filter(|exchange| read.now().0 < exchange.until_ms)
-            && grant::validate_user_grant(read, realm, &exchange.to_grant(user, &consent.key.2), AccessMethod::RefreshToken)?.is_ok()
+            && grant::validate_user_grant(
+                read,
+                realm,
+                &exchange.to_grant(user, &consent.key.2),
+                AccessMethod::RefreshToken,
+            )?
+            .is_ok()
         {
             let (since_ms, until_ms) = (exchange.since_ms, Some(exchange.until_ms));
             records.families.push(AccessRecord { scopes: exchange.scopes()?, since_ms, until_ms });
@@ -121,11 +131,18 @@ pub(crate) fn list_client_access(read: &impl Read, realm: &RealmId, user: UserId
 }
 
 /// Counts a client's active refresh families for a user.
-pub(super) fn count_active_families(read: &impl Read, realm: &RealmId, user: UserId, client: &ClientId) -> Result<usize, AbortError> {
+pub(super) fn count_active_families(
+    read: &impl Read,
+    realm: &RealmId,
+    user: UserId,
+    client: &ClientId,
+) -> Result<usize, AbortError> {
     let mut count = 0;
     for family in read.all::<FamiliesOfUser>(&(realm.clone(), user))? {
         let grant = family.row.grant()?;
-        if grant.client_id == client.as_str() && grant::validate_user_grant(read, realm, grant, AccessMethod::RefreshToken)?.is_ok() {
+        if grant.client_id == client.as_str()
+            && grant::validate_user_grant(read, realm, grant, AccessMethod::RefreshToken)?.is_ok()
+        {
             count += 1;
         }
     }

@@ -107,7 +107,12 @@ fn list_is_newest_first_and_limited() {
         };
         flow.fixture.add_client(&client, "openid", fields);
         flow.fixture.commit(|tx| {
-            let at = ConsentTarget { audiences: &[], user: ANNA, client: &id(&client), redirect_uri: "https://rp.example/cb" };
+            let at = ConsentTarget {
+                audiences: &[],
+                user: ANNA,
+                client: &id(&client),
+                redirect_uri: "https://rp.example/cb",
+            };
             remember(tx, &vo(), &at, &ScopeList::parse("openid").unwrap(), ConsentDuration::UntilRevoked).unwrap();
         });
     }

@@ -5,10 +5,10 @@ use raft_store_core::{AbortError, Read, Tx};
 
 use super::merge_scopes;
 use super::record::{Consent, Consents, ExchangeRecord};
+use crate::access_blocker::AccessMethod;
 use crate::client::Client;
 use crate::grant::{self, Grant};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::access_blocker::AccessMethod;
 use crate::scope::HeldScopes;
 
 /// How long the record outlives the service's latest refresh token, in ms. A service may get a refresh token every
@@ -44,11 +44,18 @@ pub(crate) fn record(
     let scopes = HeldScopes::new(&client_scopes, path_scopes).filter_covering(&new_grant.scopes()?);
     let row = tx.get::<Consents>(&key)?.map_or_else(Consent::default, |consent| consent.row);
     let previous = match &row.exchange {
-        Some(previous) if grant::validate_user_grant(tx, realm, &previous.to_grant(user, &id), AccessMethod::RefreshToken)?.is_ok() => Some(previous),
+        Some(previous)
+            if grant::validate_user_grant(tx, realm, &previous.to_grant(user, &id), AccessMethod::RefreshToken)?
+                .is_ok() =>
+        {
+            Some(previous)
+        }
         _ => None,
     };
     let recorded = previous.map(ExchangeRecord::scopes).transpose()?.unwrap_or_default();
-    if previous.is_some_and(|previous| previous.until_ms >= expires_ms) && scopes.iter().all(|scope| recorded.has(scope.as_str())) {
+    if previous.is_some_and(|previous| previous.until_ms >= expires_ms)
+        && scopes.iter().all(|scope| recorded.has(scope.as_str()))
+    {
         return Ok(());
     }
     let exchange = ExchangeRecord {

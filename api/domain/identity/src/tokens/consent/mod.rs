@@ -17,13 +17,13 @@ use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Timestamp, T
 
 pub(crate) use access::list_client_access;
 pub use access::{ClientAccess, ClientAccessList, MAX_LISTED_CLIENTS};
-pub use record::{ConsentEntry, Consent, Consents, ConsentsByClient, ConsentsOfUser, ExchangeRecord};
+pub use record::{Consent, ConsentEntry, Consents, ConsentsByClient, ConsentsOfUser, ExchangeRecord};
 pub use revoke::{AccessNotFoundError, revoke};
 
 pub(crate) use exchange::record as note_exchange;
 pub(crate) use revoke::purge;
 pub(crate) use user_count::count as count_users;
-pub use user_count::{MAX_COUNTED_USERS, ClientUserCount};
+pub use user_count::{ClientUserCount, MAX_COUNTED_USERS};
 
 use crate::client::{self, AuthMethod, Client, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
@@ -113,10 +113,18 @@ impl ConsentTarget<'_> {
 
 /// Returns whether remembered consent covers these scopes. Consent given to an earlier client with the same ID covers
 /// nothing.
-pub(crate) fn covers(read: &impl Read, realm: &RealmId, target: &ConsentTarget<'_>, scopes: &ScopeList) -> Result<bool, AbortError> {
-    let Some(consent) = read.get::<Consents>(&(realm.clone(), target.user, target.client.clone()))? else { return Ok(false) };
+pub(crate) fn covers(
+    read: &impl Read,
+    realm: &RealmId,
+    target: &ConsentTarget<'_>,
+    scopes: &ScopeList,
+) -> Result<bool, AbortError> {
+    let Some(consent) = read.get::<Consents>(&(realm.clone(), target.user, target.client.clone()))? else {
+        return Ok(false);
+    };
     let Some(client) = client::get(read, realm, target.client)? else { return Ok(false) };
-    let applies = |entry: &&ConsentEntry| entry.redirect_uri == target.redirect_uri && is_entry_valid(entry, &client, read.now());
+    let applies =
+        |entry: &&ConsentEntry| entry.redirect_uri == target.redirect_uri && is_entry_valid(entry, &client, read.now());
     for entry in consent.row.approvals.iter().filter(applies) {
         let consented = entry.scopes()?;
         let has_audiences = target.audiences_at(read.level()).iter().all(|audience| entry.audiences.contains(audience));
@@ -182,7 +190,12 @@ pub(crate) fn remember(
 
 /// Records that a client approved for all users received a user's data without a prompt, so that the user sees it among
 /// the clients with access.
-pub(crate) fn record_preapproved(tx: &mut Tx<'_>, realm: &RealmId, target: &ConsentTarget<'_>, scopes: &ScopeList) -> Result<(), AbortError> {
+pub(crate) fn record_preapproved(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    target: &ConsentTarget<'_>,
+    scopes: &ScopeList,
+) -> Result<(), AbortError> {
     if covers(tx, realm, target, scopes)? { Ok(()) } else { store_entry(tx, realm, target, scopes, 0, true) }
 }
 

@@ -1,7 +1,7 @@
 //! Tests for clients that the organisation has approved for all users.
 
 use super::*;
-use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, query_parameter, public_client_query};
+use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, public_client_query, query_parameter};
 use crate::client::{ClientPatch, ClientSecret, CreateClientError, InvalidClientError, NewClient};
 use crate::testing::{id, root, vo};
 
@@ -29,7 +29,10 @@ fn preapproved_client_skips_consent_and_is_listed() {
     let redeemed = flow.redeem(&query_parameter(&url, "code").unwrap()).unwrap();
     assert!(redeemed.refresh.is_some(), "the approval is what offline_access needs");
     assert_eq!(summarise_access(&flow), [("web".to_owned(), ALL.to_owned())]);
-    assert_eq!(flow.fixture.store.with_view(|view| count_users(view, &vo(), &id("web"))).unwrap(), ClientUserCount::Some(1));
+    assert_eq!(
+        flow.fixture.store.with_view(|view| count_users(view, &vo(), &id("web"))).unwrap(),
+        ClientUserCount::Some(1)
+    );
 
     flow.fixture.transact(|tx| revoke(tx, &vo(), ANNA, &id("web"), &root())).unwrap();
     assert_eq!(summarise_access(&flow), []);
@@ -43,7 +46,11 @@ fn preapproval_covers_only_the_clients_scopes() {
     for more in ["phone", "storage.modify%3A%2F", "iam%3Aadmin.read"] {
         assert_eq!(flow.outcome(&WEB_QUERY.replace("profile", more)), "invalid_scope", "{more}");
     }
-    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&prompt=consent")), "consent", "a client may have people asked all the same");
+    assert_eq!(
+        flow.outcome(&format!("{WEB_QUERY}&prompt=consent")),
+        "consent",
+        "a client may have people asked all the same"
+    );
     assert_eq!(flow.outcome(&WEB_QUERY.replace("client_id=web", "client_id=other")), "consent");
 }
 
@@ -87,5 +94,8 @@ fn dynamically_registered_client_cannot_be_preapproved() {
     let secret = ClientSecret::from_random(&[1; 64]);
     let error = flow.fixture.transact(|tx| client::create(tx, &realm, &new, &secret, &root())).unwrap_err();
     let field = "approved_for_everybody";
-    assert!(matches!(error, CreateClientError::Invalid(InvalidClientError { field: at, .. }) if at == field), "{error}");
+    assert!(
+        matches!(error, CreateClientError::Invalid(InvalidClientError { field: at, .. }) if at == field),
+        "{error}"
+    );
 }

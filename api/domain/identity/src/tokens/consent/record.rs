@@ -1,6 +1,8 @@
 //! The stored consent records.
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
+use raft_store_core::{
+    AbortError, ClusterLevel, Index, IndexId, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp,
+};
 
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::scope::ScopeList;

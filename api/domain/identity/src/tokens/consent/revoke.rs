@@ -8,7 +8,7 @@ use super::list;
 use super::record::{Consent, Consents};
 use crate::access::{self, Caller, Permission};
 use crate::client;
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::token::ConsentNotBefore;
 use crate::{TxResult, reject};

@@ -22,7 +22,9 @@ pub enum ClientUserCount {
 /// Counts the users whose consent is remembered. Users who are prompted every time are not included.
 pub(crate) fn count(view: &View<'_>, realm: &RealmId, client: &ClientId) -> Result<ClientUserCount, AbortError> {
     match view.page_index::<ConsentsByClient>(&(realm.clone(), client.clone()), None, MAX_COUNTED_USERS + 1) {
-        Err(not_ready) if not_ready.needs_level().is_some() || not_ready.is_backfilling() => Ok(ClientUserCount::Unknown),
+        Err(not_ready) if not_ready.needs_level().is_some() || not_ready.is_backfilling() => {
+            Ok(ClientUserCount::Unknown)
+        }
         Err(abort) => Err(abort),
         Ok(consents) if consents.len() > MAX_COUNTED_USERS => Ok(ClientUserCount::Many),
         Ok(consents) => Ok(ClientUserCount::Some(consents.len())),

@@ -2,10 +2,10 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::{Grant, InactiveGrantReason, GrantTokenRequest, ActiveUserGrant, validate, authorize_token};
+use super::{ActiveUserGrant, Grant, GrantTokenRequest, InactiveGrantReason, authorize_token, validate_user_grant};
+use crate::access_blocker::AccessMethod;
 use crate::audience::Audience;
 use crate::client::{AuthenticatedClient, GrantType};
-use crate::access_blocker::AccessMethod;
 use crate::realm::Realms;
 use crate::token::{GrantId, GroupLimit, IssueTokenError, TokenPermit};
 use crate::user::Users;
@@ -63,12 +63,15 @@ pub(crate) fn authorize_first_token(
         Ok(active) => active,
         Err(reason) => return Ok(Err(reason.into())),
     };
-    let Some(audience) = record.narrow_audience(request.audience) else { return Ok(Err(GrantError::AudienceNotGranted)) };
+    let Some(audience) = record.narrow_audience(request.audience) else {
+        return Ok(Err(GrantError::AudienceNotGranted));
+    };
     let scopes = record.scopes()?;
     let FirstTokenRequest { grant, expires_in, groups, .. } = *request;
     let request = GrantTokenRequest { grant, scopes: &scopes, audience: &audience, expires_in, groups };
     Ok(authorize_token(read, realm, client, (id, record), &request)?.map_err(GrantError::from).map(|permit| {
-        let with_refresh_token = permit.scopes().has("offline_access") && client.record().allows_grant(GrantType::RefreshToken);
+        let with_refresh_token =
+            permit.scopes().has("offline_access") && client.record().allows_grant(GrantType::RefreshToken);
         FirstToken { permit, user, with_refresh_token }
     }))
 }

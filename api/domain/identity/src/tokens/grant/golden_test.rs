@@ -4,7 +4,7 @@ use prost::Message;
 
 use crate::authorize::PushedRequest;
 use crate::code::AuthorizationCode;
-use crate::consent::{ConsentEntry, Consent, ExchangeRecord};
+use crate::consent::{Consent, ConsentEntry, ExchangeRecord};
 use crate::device::DeviceCode;
 use crate::golden::{compare, hex};
 use crate::grant::Grant;

@@ -9,8 +9,8 @@ mod race_test;
 mod recreated_client_test;
 
 mod first_token;
-mod validate;
 mod record;
+mod validate;
 
 use std::fmt;
 
@@ -24,13 +24,16 @@ use crate::ids::RealmId;
 use crate::realm::Realms;
 use crate::refresh::RefreshFamilies;
 use crate::scope::ScopeList;
-use crate::token::{self, IssueTokenRequest, ExchangedSubject, GrantId, GroupLimit, IssueTokenError, TokenPermit, TokenSubject, UserSubject};
+use crate::token::{
+    self, ExchangedSubject, GrantId, GroupLimit, IssueTokenError, IssueTokenRequest, TokenPermit, TokenSubject,
+    UserSubject,
+};
 
 pub use first_token::GrantError;
 pub(crate) use first_token::{FirstToken, FirstTokenRequest, authorize_first_token};
-pub(crate) use validate::validate;
-pub use validate::{GrantSubject, InactiveGrantReason, ActiveUserGrant, validate_user_grant};
 pub use record::Grant;
+pub(crate) use validate::validate;
+pub use validate::{ActiveUserGrant, GrantSubject, InactiveGrantReason, validate_user_grant};
 
 impl fmt::Display for GrantId {
     /// Writes the ID in base64url, as in a `jti`.
@@ -83,7 +86,8 @@ pub(crate) fn authorize_token(
         audience: requested.audience,
         expires_in: requested.expires_in,
     };
-    Ok(token::decide(read, realm, &request)?.map(|permit| permit.with_sid(&grant.sid).with_claims(grant.claims.clone())))
+    Ok(token::decide(read, realm, &request)?
+        .map(|permit| permit.with_sid(&grant.sid).with_claims(grant.claims.clone())))
 }
 
 /// Revokes a grant: its refresh family and every access token issued so far.

@@ -33,7 +33,8 @@ fn revocation_conflicts_with_concurrent_issuance() {
     let flow = FlowFixture::new();
     flow.approve(WEB_QUERY, Some(("openid profile offline_access", ConsentDuration::UntilRevoked))).unwrap();
     let (token, unused) = (flow.issue_refresh_token("web"), flow.issue_code(WEB_QUERY));
-    let (realm, client, request) = (flow.fixture.realm(), flow.authenticate_client("web"), flow.parse_request(WEB_QUERY));
+    let (realm, client, request) =
+        (flow.fixture.realm(), flow.authenticate_client("web"), flow.parse_request(WEB_QUERY));
     let audience = Audience::default();
     let group = GroupId([7; 16]);
     let new = NewGroup { id: group, name: "cms".into(), ..NewGroup::default() };
@@ -58,7 +59,14 @@ fn revocation_conflicts_with_concurrent_issuance() {
             let realm = realm::get(tx, &vo())?.unwrap();
             let session = session::validate(tx, &vo(), &flow.session.get())?.unwrap();
             let arrival = AuthorizeContext { request: &request, session: Some(&session), login_after_ms: None };
-            expect_commit(approve(tx, &realm, &arrival, ConsentSource::Existing, &CodeSeed { code: [9; 32], grant: [9; 16] }, &root()))
+            expect_commit(approve(
+                tx,
+                &realm,
+                &arrival,
+                ConsentSource::Existing,
+                &CodeSeed { code: [9; 32], grant: [9; 16] },
+                &root(),
+            ))
         }),
         ("a code that is redeemed", &|tx| {
             let presented = PresentedCode {

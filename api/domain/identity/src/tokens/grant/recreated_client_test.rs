@@ -30,7 +30,10 @@ fn recreated_client_inherits_no_code_family_or_token() {
     recreate_client(&flow);
     assert!(!flow.fixture.is_active(&access));
     assert_eq!(flow.redeem(&code).unwrap_err(), GrantError::Inactive(InactiveGrantReason::ClientRevoked).into());
-    assert_eq!(flow.refresh("web", token.reveal()).unwrap_err(), GrantError::Inactive(InactiveGrantReason::ClientRevoked).into());
+    assert_eq!(
+        flow.refresh("web", token.reveal()).unwrap_err(),
+        GrantError::Inactive(InactiveGrantReason::ClientRevoked).into()
+    );
     assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).is_ok(), "and has what is granted to itself");
 }
 

@@ -3,12 +3,12 @@
 use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 
 use super::Grant;
+use crate::access_blocker::{self, AccessMethod, UserBlockedError};
 use crate::client::{self, ClientNotBefore, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::access_blocker::{self, UserBlockedError, AccessMethod};
 use crate::realm::RealmNotBefore;
 use crate::restore;
-use crate::token::{DelegatedSubject, ConsentNotBefore};
+use crate::token::{ConsentNotBefore, DelegatedSubject};
 use crate::user::{self, UserNotBefore, Users};
 
 /// The reason a grant is no longer valid, for logging. Clients learn the reason only for [`Self::UserBlocked`].
@@ -65,7 +65,12 @@ pub struct ActiveUserGrant {
 ///
 /// # Errors
 /// Inner: see [`InactiveGrantReason`]. Outer: when storage fails.
-pub fn validate_user_grant(read: &impl Read, realm: &RealmId, grant: &Grant, method: AccessMethod) -> Result<Result<ActiveUserGrant, InactiveGrantReason>, AbortError> {
+pub fn validate_user_grant(
+    read: &impl Read,
+    realm: &RealmId,
+    grant: &Grant,
+    method: AccessMethod,
+) -> Result<Result<ActiveUserGrant, InactiveGrantReason>, AbortError> {
     match validate(read, realm, grant, method)? {
         Ok((client, GrantSubject::User(user))) => Ok(Ok(ActiveUserGrant { client, user: *user })),
         Ok((_, GrantSubject::Service(_))) => Err(AbortError::corrupt("grant without a user")),
@@ -94,8 +99,12 @@ pub(crate) fn validate(
         return Ok(Err(InactiveGrantReason::RealmRevoked));
     }
     let subject = match grant.subject()? {
-        DelegatedSubject::User(user) => validate_user(read, (realm, user), &id, is_revoked, method)?.map(|user| GrantSubject::User(Box::new(user))),
-        DelegatedSubject::Service(service) => self::validate_service(read, realm, service, created, is_revoked)?.map(GrantSubject::Service),
+        DelegatedSubject::User(user) => {
+            validate_user(read, (realm, user), &id, is_revoked, method)?.map(|user| GrantSubject::User(Box::new(user)))
+        }
+        DelegatedSubject::Service(service) => {
+            self::validate_service(read, realm, service, created, is_revoked)?.map(GrantSubject::Service)
+        }
     };
     let subject = match subject {
         Ok(subject) => subject,

@@ -8,7 +8,7 @@ use super::record::{ActiveKey, KeyState, SigningAlg, SigningKey, SigningKeys, st
 use super::rotation::{put_key, replace};
 use crate::access::{self, Caller, Permission};
 use crate::client::IdTokenAlg;
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{Kid, RealmId};
 use crate::realm;
 use crate::{TxResult, reject};
@@ -81,7 +81,12 @@ pub fn import(
 ///
 /// # Errors
 /// Inner: see [`AddKeyError`]; nothing is written then. Outer: when storage fails, or this node is sealed.
-pub fn allow_eddsa(tx: &mut Tx<'_>, realm: &RealmId, generated: &GeneratedKey, caller: &Caller) -> TxResult<(), AddKeyError> {
+pub fn allow_eddsa(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    generated: &GeneratedKey,
+    caller: &Caller,
+) -> TxResult<(), AddKeyError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
     if tx.level() < super::EDDSA_SINCE {
         return reject(AddKeyError::UpgradeNotFinalised);

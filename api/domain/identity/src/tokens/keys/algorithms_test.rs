@@ -76,7 +76,8 @@ fn verify_like_a_client(fixture: &TokenFixture, token: &str, alg: Algorithm) -> 
 #[test]
 fn each_client_gets_its_configured_algorithm() {
     let fixture = TokenFixture::with_default_realm(SCOPE);
-    let count = || serde_json::from_str::<Value>(&fixture.store.with_view(|view| render_jwks(view, &vo())).unwrap()).unwrap();
+    let count =
+        || serde_json::from_str::<Value>(&fixture.store.with_view(|view| render_jwks(view, &vo())).unwrap()).unwrap();
     assert_eq!(count()["keys"].as_array().unwrap().len(), 2, "nothing more until somebody asks");
     for alg in [
         Algorithm::RS256,
@@ -101,15 +102,22 @@ fn each_client_gets_its_configured_algorithm() {
         let identifying_claims = (&claims["iss"], &claims["aud"], &claims["family_name"]);
         assert_eq!(identifying_claims, (&realm.row.issuer.as_str().into(), &name.as_str().into(), &"Ayer".into()));
         // Signed userinfo is accepted neither as an ID token nor as an access token.
-        assert!(fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &userinfo)).unwrap().is_err());
-        assert!(fixture.store.with_view(|view| token::verify(view, &realm, &fixture.keys, &userinfo)).unwrap().is_err());
+        assert!(
+            fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &userinfo)).unwrap().is_err()
+        );
+        assert!(
+            fixture.store.with_view(|view| token::verify(view, &realm, &fixture.keys, &userinfo)).unwrap().is_err()
+        );
         // An ID token is accepted as a hint, and only for its own client.
-        let hint = fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &token)).unwrap().unwrap();
+        let hint =
+            fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &token)).unwrap().unwrap();
         assert_eq!(hint.client, id(&name));
         let at = token.len() - 9;
         let turned =
             format!("{}{}{}", &token[..at], if token[at..].starts_with('A') { 'B' } else { 'A' }, &token[at + 1..]);
-        assert!(fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &turned)).unwrap().is_err());
+        assert!(
+            fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &turned)).unwrap().is_err()
+        );
     }
     assert_eq!(count()["keys"].as_array().unwrap().len(), 7);
 }

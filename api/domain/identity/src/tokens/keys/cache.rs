@@ -8,9 +8,9 @@ use raft_store_core::{AbortError, Read, Revision, SealedValue, StoredRecord};
 
 use super::generate::KeyError;
 use super::record::{ActiveKey, KeyState, SigningAlg, SigningKeys};
-use super::verified_tokens::VerifiedTokenCache;
-use super::signer::Signer;
 use super::rsa_variant;
+use super::signer::Signer;
+use super::verified_tokens::VerifiedTokenCache;
 use super::verifier::Verifier;
 use crate::ids::{Kid, RealmId};
 
@@ -93,7 +93,8 @@ impl KeyCache {
             return Ok(Err(KeyUnavailableError::NotPublished));
         }
         get_or_parse(&self.verifiers, &stored, || {
-            let verifier = Verifier::parse(stored.row.alg()?, &stored.row.public_jwk, Arc::clone(&self.verified_tokens));
+            let verifier =
+                Verifier::parse(stored.row.alg()?, &stored.row.public_jwk, Arc::clone(&self.verified_tokens));
             verifier.map_err(|KeyError| AbortError::corrupt("public key"))
         })
         .map(Ok)
@@ -110,8 +111,12 @@ impl KeyCache {
         kid: &Kid,
     ) -> Result<Result<Arc<Verifier>, KeyUnavailableError>, AbortError> {
         let found = self.verifier(read, realm, kid)?;
-        let (Err(KeyUnavailableError::NotPublished), Some((base, alg))) = (&found, rsa_variant::parse_kid(kid)) else { return Ok(found) };
-        Ok(self.verifier(read, realm, &base)?.and_then(|base| base.with_alg(alg).map(Arc::new).ok_or(KeyUnavailableError::NotPublished)))
+        let (Err(KeyUnavailableError::NotPublished), Some((base, alg))) = (&found, rsa_variant::parse_kid(kid)) else {
+            return Ok(found);
+        };
+        Ok(self
+            .verifier(read, realm, &base)?
+            .and_then(|base| base.with_alg(alg).map(Arc::new).ok_or(KeyUnavailableError::NotPublished)))
     }
 }
 

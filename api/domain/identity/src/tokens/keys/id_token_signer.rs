@@ -11,8 +11,8 @@ use raft_store_core::{AbortError, Read, SealedValue, StoredRecord};
 use zeroize::Zeroizing;
 
 use super::cache::{KeyCache, KeyUnavailableError};
-use super::signer::{SignError, Signer, JwtType, encoded_len};
 use super::rsa_variant;
+use super::signer::{JwtType, SignError, Signer, encoded_len};
 use crate::client::{Clients, IdTokenAlg};
 use crate::realm::Realm;
 
@@ -72,7 +72,9 @@ impl KeyCache {
     ) -> Result<Result<IdTokenSigner, KeyUnavailableError>, AbortError> {
         let source = match alg.signing_alg() {
             Some(key) => self.signer(read, &client.key.0, key)?.map(SigningSource::Key),
-            None => load_client_secret(read, client)?.map(SigningSource::Secret).ok_or(KeyUnavailableError::SecretNotStored),
+            None => {
+                load_client_secret(read, client)?.map(SigningSource::Secret).ok_or(KeyUnavailableError::SecretNotStored)
+            }
         };
         Ok(source.map(|source| IdTokenSigner { alg, source }))
     }
@@ -80,7 +82,10 @@ impl KeyCache {
 
 /// Loads a client's secret for use as an HMAC key. Returns `None` if only its hash is stored, because it was generated
 /// before the client needed the secret itself.
-fn load_client_secret(read: &impl Read, client: &StoredRecord<Clients>) -> Result<Option<Zeroizing<Vec<u8>>>, AbortError> {
+fn load_client_secret(
+    read: &impl Read,
+    client: &StoredRecord<Clients>,
+) -> Result<Option<Zeroizing<Vec<u8>>>, AbortError> {
     if client.row.sealed_secret.is_empty() {
         return Ok(None);
     }
@@ -117,7 +122,9 @@ impl IdTokenSigner {
     #[must_use]
     pub fn kid(&self) -> Option<String> {
         match &self.source {
-            SigningSource::Key(signer) if self.alg.is_rsa_variant() => Some(rsa_variant::format_kid(signer.kid(), self.alg)),
+            SigningSource::Key(signer) if self.alg.is_rsa_variant() => {
+                Some(rsa_variant::format_kid(signer.kid(), self.alg))
+            }
             SigningSource::Key(signer) => Some(signer.kid().to_string()),
             SigningSource::Secret(_) => None,
         }
@@ -168,7 +175,9 @@ impl IdTokenSigner {
         let kid = self.kid().map(|kid| format!(r#""kid":"{kid}","#)).unwrap_or_default();
         let header = BASE64_URL_SAFE_NO_PAD.encode(format!(r#"{{{kid}"alg":"{}","typ":"{typ}"}}"#, self.alg.name()));
         match &self.source {
-            SigningSource::Key(signer) if self.alg.is_rsa_variant() => signer.sign_with_alg(self.alg, &header, claims_json),
+            SigningSource::Key(signer) if self.alg.is_rsa_variant() => {
+                signer.sign_with_alg(self.alg, &header, claims_json)
+            }
             SigningSource::Key(signer) => signer.sign_with_header(&header, claims_json),
             SigningSource::Secret(secret) => Ok(self.sign_with_secret(secret, &header, claims_json)),
         }

@@ -102,7 +102,8 @@ pub fn read_keystore(text: &str) -> Result<Vec<GeneratedKey>, KeystoreError> {
 /// # Errors
 /// See [`KeystoreError`].
 pub fn read_private_key(kid: &str, der: &[u8]) -> Result<GeneratedKey, KeystoreError> {
-    let kid = Kid::parse(kid).ok().filter(|_| kid.len() <= MAX_KID - KID_SUFFIX_LEN).ok_or(KeystoreError::InvalidKid)?;
+    let kid =
+        Kid::parse(kid).ok().filter(|_| kid.len() <= MAX_KID - KID_SUFFIX_LEN).ok_or(KeystoreError::InvalidKid)?;
     let parsed = match RsaKeyPair::from_der(der).or_else(|_| RsaKeyPair::from_pkcs8(der)) {
         Ok(pair) if pair.public_modulus_len() < KeySize::Rsa2048.len() => None,
         Ok(pair) => from_rsa_pair(&pair, kid.clone()).ok(),
@@ -115,7 +116,8 @@ pub fn read_private_key(kid: &str, der: &[u8]) -> Result<GeneratedKey, KeystoreE
 }
 
 fn parse_key(key: &PrivateKey) -> Result<GeneratedKey, KeystoreError> {
-    let kid = key.kid.as_deref().filter(|kid| kid.len() <= MAX_KID - KID_SUFFIX_LEN).and_then(|kid| Kid::parse(kid).ok());
+    let kid =
+        key.kid.as_deref().filter(|kid| kid.len() <= MAX_KID - KID_SUFFIX_LEN).and_then(|kid| Kid::parse(kid).ok());
     let kid = kid.ok_or(KeystoreError::InvalidKid)?;
     let (rsa, ec) = (key.kty == "RSA", key.kty == "EC" && key.crv.as_deref() == Some("P-256"));
     if !rsa && !ec {

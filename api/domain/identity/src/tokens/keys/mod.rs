@@ -1,17 +1,17 @@
 //! Signing keys: their states, the public key set, signing and verification.
 
+mod add;
 mod cache;
 mod generate;
 mod id_token_signer;
-mod keystore;
 mod jwks;
+mod keystore;
 mod low_s;
 mod record;
 mod rotation;
-mod verified_tokens;
-mod signer;
-mod add;
 mod rsa_variant;
+mod signer;
+mod verified_tokens;
 mod verifier;
 
 #[cfg(test)]
@@ -25,18 +25,19 @@ mod tests;
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 
+pub use add::{AddKeyError, allow_eddsa, import};
 pub use cache::{KeyCache, KeyUnavailableError};
 pub use generate::{GeneratedKey, KeyError, generate};
 pub use id_token_signer::IdTokenSigner;
 pub(crate) use id_token_signer::load_id_token_secret;
-pub use keystore::{KeystoreError, read_keystore, read_private_key};
 pub use jwks::render_jwks;
+pub use keystore::{KeystoreError, read_keystore, read_private_key};
 pub use record::{ActiveKey, InvalidTransitionError, KeyState, RealmKeys, SigningAlg, SigningKey, SigningKeys};
 pub use rotation::{
-    RETENTION_MS, LIFETIME_MS, PUBLISHED_AHEAD_MS, RotateError, RevokeKeyError, find_due_algorithms, rotate, apply_due_rotation, revoke,
+    LIFETIME_MS, PUBLISHED_AHEAD_MS, RETENTION_MS, RevokeKeyError, RotateError, apply_due_rotation,
+    find_due_algorithms, revoke, rotate,
 };
-pub use signer::{SignError, Signer, JwtType};
-pub use add::{AddKeyError, allow_eddsa, import};
+pub use signer::{JwtType, SignError, Signer};
 pub use verifier::{MAX_TOKEN_BYTES, TokenVerificationError, Verifier};
 pub(crate) use verifier::{parse_kid, verify_with_client_secret};
 

@@ -1,6 +1,9 @@
 //! The stored record of a signing key.
 
-use raft_store_core::{AbortError, Index, IndexId, Read, SealedValue, RecordSet, SetId, Table, TableId, DuplicateKeyError, SetAccessPath, Tx, UniqueIndex};
+use raft_store_core::{
+    AbortError, DuplicateKeyError, Index, IndexId, Read, RecordSet, SealedValue, SetAccessPath, SetId, Table, TableId,
+    Tx, UniqueIndex,
+};
 
 use super::generate::GeneratedKey;
 use crate::ids::{Kid, RealmId};

@@ -6,9 +6,9 @@ use serde_json::json;
 
 use super::generate::GeneratedKey;
 use super::record::{KeyState, SigningAlg, SigningKey, SigningKeys, store};
-use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::client::IdTokenAlg;
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{Kid, RealmId};
 use crate::realm;
 use crate::{TxResult, reject};
@@ -74,7 +74,12 @@ pub fn find_due_algorithms(read: &impl Read, realm: &RealmId) -> Result<Option<V
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn apply_due_rotation(tx: &mut Tx<'_>, realm: &RealmId, generated: &[GeneratedKey], caller: &Caller) -> Result<TxDecision<()>, AbortError> {
+pub fn apply_due_rotation(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    generated: &[GeneratedKey],
+    caller: &Caller,
+) -> Result<TxDecision<()>, AbortError> {
     let allowed = WriteAccess::from_verified_secret(realm, caller);
     for step in list_due_steps(tx, realm)? {
         match step {
@@ -110,7 +115,12 @@ pub(super) fn replace(
 }
 
 /// Removes a key from the key set and deletes its private part.
-fn retire(tx: &mut Tx<'_>, allowed: &WriteAccess<'_>, key: StoredRecord<SigningKeys>, event: &str) -> Result<(), AbortError> {
+fn retire(
+    tx: &mut Tx<'_>,
+    allowed: &WriteAccess<'_>,
+    key: StoredRecord<SigningKeys>,
+    event: &str,
+) -> Result<(), AbortError> {
     let kid = key.key.1.clone();
     let row = with_state(key.row, KeyState::Retired)?;
     put_key(tx, key.key, SigningKey { private_key: Vec::new(), ..row })?;
@@ -162,7 +172,8 @@ pub fn rotate(
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
     let keys = super::list(tx, realm)?;
     let find = |state: KeyState| {
-        let mut candidates = keys.iter().filter(|key| key.row.alg == generated.alg.stored() && key.row.state == state.stored());
+        let mut candidates =
+            keys.iter().filter(|key| key.row.alg == generated.alg.stored() && key.row.state == state.stored());
         candidates.find(|key| key.row.replaced_ms == 0).cloned()
     };
     let Some(old) = find(KeyState::Active) else { return reject(RotateError::NoActiveKey) };
@@ -172,7 +183,8 @@ pub fn rotate(
         Some(pending) => pending,
         None => {
             publish(tx, &allowed, realm, generated)?;
-            tx.get::<SigningKeys>(&(realm.clone(), generated.kid.clone()))?.ok_or_else(|| AbortError::corrupt("new key"))?
+            tx.get::<SigningKeys>(&(realm.clone(), generated.kid.clone()))?
+                .ok_or_else(|| AbortError::corrupt("new key"))?
         }
     };
     if immediately {

@@ -22,7 +22,8 @@ pub(super) fn parse_kid(kid: &Kid) -> Option<(Kid, IdTokenAlg)> {
 
 /// Renders the public key with the variant's ID and algorithm.
 pub(super) fn render_jwk(kid: &Kid, public_jwk: &str, alg: IdTokenAlg) -> Result<String, AbortError> {
-    let mut members: Map<String, Value> = serde_json::from_str(public_jwk).map_err(|_| AbortError::corrupt("public key"))?;
+    let mut members: Map<String, Value> =
+        serde_json::from_str(public_jwk).map_err(|_| AbortError::corrupt("public key"))?;
     members.insert("kid".to_owned(), format_kid(kid, alg).into());
     members.insert("alg".to_owned(), alg.name().into());
     Ok(Value::Object(members).to_string())

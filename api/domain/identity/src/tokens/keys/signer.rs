@@ -62,9 +62,9 @@ impl Signer {
     /// When it is not a key for this algorithm.
     pub fn parse(alg: SigningAlg, kid: Kid, pkcs8: &[u8]) -> Result<Self, KeyError> {
         let pair = match alg {
-            SigningAlg::Es256 => {
-                ParsedKeyPair::Ec(EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8).map_err(|_| KeyError)?)
-            }
+            SigningAlg::Es256 => ParsedKeyPair::Ec(
+                EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8).map_err(|_| KeyError)?,
+            ),
             SigningAlg::Rs256 => ParsedKeyPair::Rsa(RsaKeyPair::from_pkcs8(pkcs8).map_err(|_| KeyError)?),
             SigningAlg::EdDsa => ParsedKeyPair::Ed(Ed25519KeyPair::from_pkcs8(pkcs8).map_err(|_| KeyError)?),
         };

@@ -67,7 +67,8 @@ fn there_is_never_a_second_active_key_of_an_algorithm() {
 #[test]
 fn a_signer_is_parsed_once_for_each_revision_of_its_key() {
     let fixture = TestRealm::new();
-    let signer = || fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
+    let signer =
+        || fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
     let first = signer();
     assert!(Arc::ptr_eq(&first, &signer()));
     set_state(&fixture, "es1", KeyState::Active);

@@ -14,8 +14,8 @@ use super::generate::KeyError;
 use super::id_token_signer::ClientSigner;
 use super::low_s;
 use super::record::SigningAlg;
-use super::verified_tokens::{TokenFingerprint, VerifiedTokenCache};
 use super::signer::AT_JWT;
+use super::verified_tokens::{TokenFingerprint, VerifiedTokenCache};
 use crate::client::IdTokenAlg;
 use crate::ids::Kid;
 
@@ -70,7 +70,11 @@ impl Verifier {
     ///
     /// # Errors
     /// When it is not a key for this algorithm.
-    pub(super) fn parse(alg: SigningAlg, public_jwk: &str, verified_tokens: Arc<VerifiedTokenCache>) -> Result<Self, KeyError> {
+    pub(super) fn parse(
+        alg: SigningAlg,
+        public_jwk: &str,
+        verified_tokens: Arc<VerifiedTokenCache>,
+    ) -> Result<Self, KeyError> {
         let jwk: Jwk = serde_json::from_str(public_jwk).map_err(|_| KeyError)?;
         let key = DecodingKey::from_jwk(&jwk).map_err(|_| KeyError)?;
         let alg = match alg {
@@ -99,7 +103,12 @@ impl Verifier {
         // The algorithm is part of the cache's key: a signature that is valid under RS256 says nothing about another
         // one.
         let public_jwk = format!("{alg:?} {}", self.public_jwk).into();
-        is_same_family.then(|| Self { alg, key: self.key.clone(), public_jwk, verified_tokens: Arc::clone(&self.verified_tokens) })
+        is_same_family.then(|| Self {
+            alg,
+            key: self.key.clone(),
+            public_jwk,
+            verified_tokens: Arc::clone(&self.verified_tokens),
+        })
     }
 
     /// Verifies that this key signed the token for this issuer, and returns its claims. Times are not checked. Of the
@@ -123,7 +132,12 @@ impl Verifier {
 }
 
 /// Verifies that this key signed the token with this algorithm for this issuer, and returns its claims.
-fn verify_signature<C: DeserializeOwned>(token: &str, key: &DecodingKey, alg: Algorithm, issuer: &str) -> Result<C, TokenVerificationError> {
+fn verify_signature<C: DeserializeOwned>(
+    token: &str,
+    key: &DecodingKey,
+    alg: Algorithm,
+    issuer: &str,
+) -> Result<C, TokenVerificationError> {
     use jsonwebtoken::errors::ErrorKind;
     let mut validation = Validation::new(alg);
     validation.algorithms = vec![alg];

@@ -8,7 +8,7 @@ use super::kinds::UserSelector;
 use super::limits::{MAX_PATTERNS, MAX_POLICIES};
 use super::record::{PolicyId, ScopePolicies, ScopePolicy};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::{TxResult, group, reject, user};
 

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, Read, Revision, Tx, TxDecision};
 use super::create::to_audit_json;
 use super::record::{PolicyId, RealmPolicies, ScopePolicies};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::{TxResult, reject};
 

@@ -41,7 +41,8 @@ impl ScopePolicyDraft {
     ) -> Result<Result<Self, UpdatePolicyError>, AbortError> {
         access::authorize(read, realm, caller, Permission::ReadRealm)?;
         let before = super::list(read, realm)?;
-        let (removed, mut after): (Vec<_>, Vec<_>) = before.iter().cloned().partition(|policy| Some(policy.key.1) == old);
+        let (removed, mut after): (Vec<_>, Vec<_>) =
+            before.iter().cloned().partition(|policy| Some(policy.key.1) == old);
         if old.is_some() && removed.is_empty() {
             return Ok(Err(UpdatePolicyError::NotFound));
         }

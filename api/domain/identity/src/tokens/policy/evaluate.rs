@@ -71,15 +71,20 @@ pub(crate) struct UserFacts<'a> {
 pub(super) fn find_level(row: &ScopePolicy, facts: UserFacts<'_>) -> Result<Option<ScopePolicyLevel>, AbortError> {
     let rule = row.rule()?;
     // Attributes that users set themselves never permit anything.
-    let is_trusted = |attribute: &Attribute| rule == PolicyRule::Deny || attribute.provenance != Provenance::SelfService.to_stored();
-    let is_required_attribute = |attribute: &Attribute| attribute.name == row.attribute_name && attribute.value == row.attribute_value && is_trusted(attribute);
+    let is_trusted =
+        |attribute: &Attribute| rule == PolicyRule::Deny || attribute.provenance != Provenance::SelfService.to_stored();
+    let is_required_attribute = |attribute: &Attribute| {
+        attribute.name == row.attribute_name && attribute.value == row.attribute_value && is_trusted(attribute)
+    };
     if !row.attribute_name.is_empty() && !facts.attributes.iter().any(is_required_attribute) {
         return Ok(None);
     }
     Ok(match row.selector()? {
         UserSelector::Account(account) if account == facts.user => Some(ScopePolicyLevel::Account),
         UserSelector::Group(group) if facts.groups.contains(&group) => Some(ScopePolicyLevel::Group),
-        UserSelector::Group(group) if rule == PolicyRule::Deny && facts.withheld.contains(&group) => Some(ScopePolicyLevel::Group),
+        UserSelector::Group(group) if rule == PolicyRule::Deny && facts.withheld.contains(&group) => {
+            Some(ScopePolicyLevel::Group)
+        }
         // An attribute condition is more specific than "all users", so it ranks like group membership.
         UserSelector::AllUsers if !row.attribute_name.is_empty() => Some(ScopePolicyLevel::Group),
         UserSelector::AllUsers => Some(ScopePolicyLevel::Default),
@@ -102,8 +107,11 @@ impl ApplicablePolicies {
 
     /// Returns the scopes that a group's policies permit: those that they name, then those of `others` that they cover.
     pub(crate) fn scopes_permitted_to(&self, group: GroupId, others: &ScopeList) -> ScopeList {
-        let group_policies = || self.0.iter().filter(|policy| policy.group == Some(group) && policy.rule == PolicyRule::Permit);
-        let covered = others.iter().filter(|scope| group_policies().any(|policy| policy.matcher.matches(PolicyRule::Permit, scope)));
+        let group_policies =
+            || self.0.iter().filter(|policy| policy.group == Some(group) && policy.rule == PolicyRule::Permit);
+        let covered = others
+            .iter()
+            .filter(|scope| group_policies().any(|policy| policy.matcher.matches(PolicyRule::Permit, scope)));
         group_policies().flat_map(|policy| policy.matcher.named_scopes()).chain(covered.cloned()).collect()
     }
 

@@ -104,7 +104,9 @@ impl PolicyFields {
     pub(super) fn validate(&self) -> Result<Self, InvalidPolicyError> {
         text::validate(&self.description, 0, MAX_DESCRIPTION).map_err(InvalidPolicyError::Description)?;
         if let Some((name, value)) = &self.attribute {
-            text::validate(name, 1, 64).and(text::validate(value, 0, 256)).map_err(|_| InvalidPolicyError::Attribute)?;
+            text::validate(name, 1, 64)
+                .and(text::validate(value, 0, 256))
+                .map_err(|_| InvalidPolicyError::Attribute)?;
         }
         if self.block_parents && !self.denies_paths() {
             return Err(InvalidPolicyError::BlockParentsNotApplicable);

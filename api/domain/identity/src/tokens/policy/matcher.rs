@@ -5,11 +5,11 @@ use std::sync::Arc;
 use raft_store_core::AbortError;
 use regex::{Regex, RegexBuilder};
 
-use super::regex_cache::get_or_compile;
 use super::kinds::{MatchingPolicy, PolicyRule};
 use super::limits::{MAX_COMPILED_PATTERN_BYTES, MAX_PATTERN_DEPTH, MAX_POLICY_SCOPE_BYTES};
 use super::record::ScopePolicy;
-use crate::scope::{Scope, InvalidScopeError, ScopePath, canonicalise};
+use super::regex_cache::get_or_compile;
+use crate::scope::{InvalidScopeError, Scope, ScopePath, canonicalise};
 
 /// The reason a regular expression is invalid. It does not repeat the expression's text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -165,13 +165,17 @@ impl ScopeMatcher {
         match self {
             Self::All => true,
             Self::Equal(scopes) => scopes.iter().any(|scope| is_same_scope(scope, requested.as_str())),
-            Self::Path { paths, block_parents } => split_path_scope(requested.as_str()).is_some_and(|(prefix, path)| {
-                let mut same_prefix = paths.iter().filter(|(held, _)| held == prefix);
-                match ScopePath::parse(path) {
-                    Ok(path) => same_prefix.any(|(_, held)| held.contains(&path) || (*block_parents && path.contains(held))),
-                    Err(_) => rule == PolicyRule::Deny && same_prefix.next().is_some(),
-                }
-            }),
+            Self::Path { paths, block_parents } => {
+                split_path_scope(requested.as_str()).is_some_and(|(prefix, path)| {
+                    let mut same_prefix = paths.iter().filter(|(held, _)| held == prefix);
+                    match ScopePath::parse(path) {
+                        Ok(path) => {
+                            same_prefix.any(|(_, held)| held.contains(&path) || (*block_parents && path.contains(held)))
+                        }
+                        Err(_) => rule == PolicyRule::Deny && same_prefix.next().is_some(),
+                    }
+                })
+            }
             Self::Regexp(patterns) => {
                 let is_match = |scope: &str| patterns.iter().any(|pattern| pattern.is_match(scope));
                 is_match(requested.as_str())
@@ -184,7 +188,12 @@ impl ScopeMatcher {
 }
 
 /// Returns whether a policy with this single scope matches `requested`, or `None` if such a policy would be invalid.
-pub(crate) fn scope_matches(matching: MatchingPolicy, rule: PolicyRule, scope: &str, requested: &Scope) -> Option<bool> {
+pub(crate) fn scope_matches(
+    matching: MatchingPolicy,
+    rule: PolicyRule,
+    scope: &str,
+    requested: &Scope,
+) -> Option<bool> {
     let scopes = vec![to_stored_form(matching, scope).ok()?];
     let row = ScopePolicy { matching: matching.stored(), scopes, ..ScopePolicy::default() };
     ScopeMatcher::from_policy(&row).ok().map(|matcher| matcher.matches(rule, requested))

@@ -4,7 +4,6 @@
 //! evaluated in that order. Within a level, deny overrides permit. Once a level has decided on a scope, later levels
 //! are not consulted; a scope on which no level decides is not granted.
 
-mod regex_cache;
 mod create;
 mod delete;
 mod draft;
@@ -14,6 +13,7 @@ mod kinds;
 mod limits;
 mod matcher;
 mod record;
+mod regex_cache;
 mod update;
 
 #[cfg(test)]
@@ -39,7 +39,7 @@ pub use update::{UpdatePolicyError, update};
 pub(crate) use delete::purge;
 pub use draft::ScopePolicyDraft;
 pub(crate) use draft::list_named_scopes;
-pub(crate) use evaluate::{UserFacts, ApplicablePolicies};
+pub(crate) use evaluate::{ApplicablePolicies, UserFacts};
 
 use crate::ids::RealmId;
 
@@ -47,7 +47,11 @@ use crate::ids::RealmId;
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn get(read: &impl Read, realm: &RealmId, id: PolicyId) -> Result<Option<StoredRecord<ScopePolicies>>, AbortError> {
+pub(crate) fn get(
+    read: &impl Read,
+    realm: &RealmId,
+    id: PolicyId,
+) -> Result<Option<StoredRecord<ScopePolicies>>, AbortError> {
     read.get::<ScopePolicies>(&(realm.clone(), id))
 }
 

@@ -44,7 +44,9 @@ fn model_matches((matching, scopes): (MatchingPolicy, Option<&[&str]>), requeste
     let Some(scopes) = scopes else { return true };
     scopes.iter().any(|scope| match matching {
         MatchingPolicy::Equal => *scope == requested,
-        MatchingPolicy::Path => requested == *scope || requested.starts_with(&format!("{}/", scope.trim_end_matches('/'))),
+        MatchingPolicy::Path => {
+            requested == *scope || requested.starts_with(&format!("{}/", scope.trim_end_matches('/')))
+        }
         MatchingPolicy::Regexp => match *scope {
             "p.*" => requested.starts_with('p'),
             _ => requested.starts_with("storage.read:"),
@@ -66,7 +68,11 @@ fn model_granted_scopes(policies: &[ModelPolicy]) -> Vec<&'static str> {
         for current_level in 0..3 {
             let any_matches = |rule| {
                 let mut all = policies.iter();
-                all.any(|(policy_rule, policy_selector, policy_scopes)| *policy_rule == rule && level(*policy_selector) == Some(current_level) && model_matches(*policy_scopes, scope))
+                all.any(|(policy_rule, policy_selector, policy_scopes)| {
+                    *policy_rule == rule
+                        && level(*policy_selector) == Some(current_level)
+                        && model_matches(*policy_scopes, scope)
+                })
             };
             if any_matches(PolicyRule::Deny) {
                 return false;
@@ -91,7 +97,8 @@ fn two_hundred_combinations_match_the_model() {
         fixture.delete_policy(1);
         let mut policies: Vec<ModelPolicy> = Vec::new();
         for _ in 0..rng.pick(&[0, 1, 2, 3, 5, 8]) {
-            let entry = (rng.pick(&[PolicyRule::Permit, PolicyRule::Deny]), rng.pick(&selectors()), rng.pick(&SCOPE_LISTS));
+            let entry =
+                (rng.pick(&[PolicyRule::Permit, PolicyRule::Deny]), rng.pick(&selectors()), rng.pick(&SCOPE_LISTS));
             let (rule, policy_selector, (matching, scopes)) = entry;
             if fixture.add_policy(rule, matching, policy_selector, scopes).is_ok() {
                 policies.push(entry);
@@ -118,7 +125,9 @@ fn the_documented_examples_hold() {
     fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Path, UserSelector::Group(gid(1)), write).unwrap();
     assert_eq!(is_granted(1), "openid storage.read:/ storage.write:/x");
     assert_eq!(is_granted(2), "openid storage.read:/");
-    fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Regexp, UserSelector::Account(uid(1)), Some(&["storage\\..*"])).unwrap();
+    fixture
+        .add_policy(PolicyRule::Deny, MatchingPolicy::Regexp, UserSelector::Account(uid(1)), Some(&["storage\\..*"]))
+        .unwrap();
     assert_eq!(is_granted(1), "openid");
     assert_eq!(is_granted(2), "openid storage.read:/");
 }

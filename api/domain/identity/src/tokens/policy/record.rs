@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use raft_store_core::{AbortError, RecordSet, SetId, Table, TableId, SetAccessPath, key_newtype};
+use raft_store_core::{AbortError, RecordSet, SetAccessPath, SetId, Table, TableId, key_newtype};
 
 use super::fields::PolicyFields;
 use super::kinds::{MatchingPolicy, PolicyRule, UserSelector};

@@ -3,7 +3,7 @@ use raft_store_core::Revision;
 
 use super::record::ScopePolicy;
 use super::*;
-use crate::scope::{Scope, InvalidScopeError};
+use crate::scope::{InvalidScopeError, Scope};
 use crate::testing::{root, vo};
 use crate::token::testing::{TokenFixture, gid, uid};
 
@@ -116,7 +116,14 @@ fn number_of_policies_is_limited() {
         fixture.commit(|tx| {
             for n in (first..first + 400).take_while(|n| *n <= MAX_POLICIES as u64) {
                 let name = format!("s{n}");
-                create::write_policy(tx, &vo(), PolicyId(n), &fields(PolicyRule::Deny, MatchingPolicy::Equal, &[&name]), 1).unwrap();
+                create::write_policy(
+                    tx,
+                    &vo(),
+                    PolicyId(n),
+                    &fields(PolicyRule::Deny, MatchingPolicy::Equal, &[&name]),
+                    1,
+                )
+                .unwrap();
             }
         });
     }
@@ -132,7 +139,8 @@ fn number_of_regular_expressions_is_limited() {
     let fixture = setup();
     let patterns: Vec<String> = (0..MAX_PATTERNS).map(|n| format!("a{n}")).collect();
     let patterns: Vec<&str> = patterns.iter().map(String::as_str).collect();
-    let policy = |scopes: &[&str]| fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Regexp, ALL_USERS, Some(scopes));
+    let policy =
+        |scopes: &[&str]| fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Regexp, ALL_USERS, Some(scopes));
     assert_eq!(policy(&patterns), Ok(PolicyId(2)));
     assert_eq!(policy(&["b"]), Err(CreatePolicyError::TooManyPatterns));
     assert!(fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, ALL_USERS, Some(&["b"])).is_ok());
@@ -164,7 +172,10 @@ fn update_and_delete_check_the_revision() {
     assert_eq!(change(&other, None), Err(UpdatePolicyError::NotFound));
     let reported: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
     let expected = ["scope_policy.create", "scope_policy.update", "scope_policy.delete"];
-    assert_eq!(reported.iter().filter(|what| what.starts_with("scope_policy")).collect::<Vec<_>>(), expected.each_ref());
+    assert_eq!(
+        reported.iter().filter(|what| what.starts_with("scope_policy")).collect::<Vec<_>>(),
+        expected.each_ref()
+    );
 }
 
 #[test]

@@ -3,11 +3,11 @@
 use raft_store_core::{Revision, Tx, TxDecision};
 use serde_json::json;
 
-use super::create::{CreatePolicyError, validate, to_audit_json, write_policy};
+use super::create::{CreatePolicyError, to_audit_json, validate, write_policy};
 use super::fields::PolicyFields;
 use super::record::{PolicyId, ScopePolicy};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::{TxResult, reject};
 

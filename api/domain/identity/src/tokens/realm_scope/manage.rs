@@ -5,9 +5,9 @@ use serde_json::{Value, json};
 
 use super::record::{RealmScope, RealmScopeId, RealmScopes};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
-use crate::scope::system::{ScopePrivilege, SYSTEM_SCOPES};
+use crate::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
 use crate::scope::{Scope, canonicalise};
 use crate::{TxResult, realm, reject, text};
 
@@ -34,7 +34,9 @@ pub struct NewRealmScope {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidRealmScopeError {
     /// The value is not a valid scope, or is too long.
-    #[error("scope: must be at most {MAX_VALUE_BYTES} printable characters, without spaces, quotation marks or backslashes")]
+    #[error(
+        "scope: must be at most {MAX_VALUE_BYTES} printable characters, without spaces, quotation marks or backslashes"
+    )]
     Value,
     /// The scope grants a privilege, or looks as if it did.
     #[error("scope: this scope grants privileges over accounts or the realm, so it cannot be changed")]
@@ -101,7 +103,9 @@ impl NewRealmScope {
         let scope = scope.ok_or(InvalidRealmScopeError::Value)?;
         let system = SYSTEM_SCOPES.iter().find(|known| known.value == self.value);
         // This also rejects names that only look privileged, such as `scim:everything`.
-        if ScopePrivilege::from_scope(&self.value) != ScopePrivilege::None || (system.is_some_and(|known| known.restricted) && !self.restricted) {
+        if ScopePrivilege::from_scope(&self.value) != ScopePrivilege::None
+            || (system.is_some_and(|known| known.restricted) && !self.restricted)
+        {
             return Err(InvalidRealmScopeError::Privileged);
         }
         if canonicalise(&scope, &[]).ok().as_ref() != Some(&scope) || self.value.starts_with("wlcg.groups") {
@@ -193,18 +197,14 @@ pub fn replace(
 ///
 /// # Errors
 /// Inner: see [`RealmScopeError`]; nothing is written then.
-pub fn upsert(
-    tx: &mut Tx<'_>,
-    realm: &RealmId,
-    new: &NewRealmScope,
-    caller: &Caller,
-) -> TxResult<(), RealmScopeError> {
+pub fn upsert(tx: &mut Tx<'_>, realm: &RealmId, new: &NewRealmScope, caller: &Caller) -> TxResult<(), RealmScopeError> {
     access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Some(custom) = super::list(tx, realm)?.into_iter().find(|custom| custom.row.value == new.value) {
         return replace(tx, realm, custom.key.1, new, caller);
     }
     let system_scope = SYSTEM_SCOPES.iter().find(|system| system.value == new.value);
-    let matches_system = system_scope.is_some_and(|system_scope| (system_scope.restricted, system_scope.default) == (new.restricted, new.default));
+    let matches_system = system_scope
+        .is_some_and(|system_scope| (system_scope.restricted, system_scope.default) == (new.restricted, new.default));
     if matches_system && new.description.is_empty() {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
@@ -215,7 +215,12 @@ pub fn upsert(
 ///
 /// # Errors
 /// Inner: the scope does not exist.
-pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: RealmScopeId, caller: &Caller) -> TxResult<(), RealmScopeNotFoundError> {
+pub fn delete(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: RealmScopeId,
+    caller: &Caller,
+) -> TxResult<(), RealmScopeNotFoundError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     let Some(old) = get(tx, realm, id)? else { return reject(RealmScopeNotFoundError) };
     tx.delete::<RealmScopes>(&(realm.clone(), id))?;

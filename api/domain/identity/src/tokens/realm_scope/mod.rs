@@ -10,8 +10,8 @@ mod tests;
 use raft_store_core::{AbortError, Read, StoredRecord, Table};
 
 pub use manage::{
-    MAX_REALM_SCOPES, NewRealmScope, RealmScopeNotFoundError, RealmScopeError, InvalidRealmScopeError, create, delete, upsert,
-    replace,
+    InvalidRealmScopeError, MAX_REALM_SCOPES, NewRealmScope, RealmScopeError, RealmScopeNotFoundError, create, delete,
+    replace, upsert,
 };
 pub use record::{RealmScope, RealmScopeId, RealmScopes, ScopesOfRealm};
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use raft_store_core::{ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, key_newtype};
+use raft_store_core::{ClusterLevel, RecordSet, SetAccessPath, SetId, Table, TableId, key_newtype};
 
 use crate::ids::RealmId;
 use crate::tables;

@@ -54,13 +54,15 @@ fn clients_get_default_scopes_and_discovery_lists_what_is_not_restricted() {
     assert_eq!(created.scope, "openid profile email address phone offline_access compute.read");
     assert!(discovery_scopes(&fixture).contains("compute.read") && !discovery_scopes(&fixture).contains("beam"));
     assert_eq!(add_scope(&fixture, &new_scope("compute.read")), Err(RealmScopeError::AlreadyExists(id)));
-    fixture.transact(|tx| replace(tx, &vo(), id, &NewRealmScope { restricted: true, ..new_scope("") }, &root())).unwrap();
+    fixture
+        .transact(|tx| replace(tx, &vo(), id, &NewRealmScope { restricted: true, ..new_scope("") }, &root()))
+        .unwrap();
     assert!(!discovery_scopes(&fixture).contains("compute.read"));
 }
 
 #[test]
 fn reserved_and_invalid_scopes_are_rejected() {
-    use InvalidRealmScopeError::{OpenIdRestricted, PathNotAllowed, Privileged, RestrictedDefault, Reserved, Value};
+    use InvalidRealmScopeError::{OpenIdRestricted, PathNotAllowed, Privileged, Reserved, RestrictedDefault, Value};
     let fixture = TestRealm::new();
     for (value, restricted, default, path, error) in [
         ("", false, false, false, Value),

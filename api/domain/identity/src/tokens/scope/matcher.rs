@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 use regex::Regex;
 
 use super::claim::parse_single_claim;
-use super::list::{Scope, InvalidScopeError, ScopeList};
+use super::list::{InvalidScopeError, Scope, ScopeList};
 use super::path::ScopePath;
 use super::system::self_service_scope;
 
@@ -84,7 +84,10 @@ impl<'a> HeldScopes<'a> {
     /// the realm's custom path scopes.
     #[must_use]
     pub fn new(scopes: &'a ScopeList, path_scopes: &'a [String]) -> Self {
-        Self { all: scopes.iter().filter_map(|scope| Some((scope, classify(scope.as_str(), path_scopes).ok()?))).collect(), path_scopes }
+        Self {
+            all: scopes.iter().filter_map(|scope| Some((scope, classify(scope.as_str(), path_scopes).ok()?))).collect(),
+            path_scopes,
+        }
     }
 
     /// Returns whether one of the held scopes covers `requested`. A malformed scope is never allowed.
@@ -97,13 +100,18 @@ impl<'a> HeldScopes<'a> {
     /// - All others cover only themselves.
     #[must_use]
     pub fn allows(&self, requested: &Scope) -> bool {
-        classify(requested.as_str(), self.path_scopes).is_ok_and(|kind| self.all.iter().any(|held| covers(held, (requested, &kind))))
+        classify(requested.as_str(), self.path_scopes)
+            .is_ok_and(|kind| self.all.iter().any(|held| covers(held, (requested, &kind))))
     }
 
     /// Returns the held scopes that cover at least one of the given scopes.
     pub(crate) fn filter_covering(&self, requested: &ScopeList) -> ScopeList {
-        let requested: Vec<_> = requested.iter().filter_map(|candidate| Some((candidate, classify(candidate.as_str(), self.path_scopes).ok()?))).collect();
-        let covers_any = |held: &&(&Scope, ScopeKind<'_>)| requested.iter().any(|(candidate, kind)| covers(held, (candidate, kind)));
+        let requested: Vec<_> = requested
+            .iter()
+            .filter_map(|candidate| Some((candidate, classify(candidate.as_str(), self.path_scopes).ok()?)))
+            .collect();
+        let covers_any =
+            |held: &&(&Scope, ScopeKind<'_>)| requested.iter().any(|(candidate, kind)| covers(held, (candidate, kind)));
         self.all.iter().filter(covers_any).map(|(scope, _)| (*scope).clone()).collect()
     }
 }

@@ -4,19 +4,19 @@
 
 mod claim;
 mod destinations;
-mod request;
 mod list;
 mod matcher;
 mod path;
+mod request;
 pub mod system;
 
 pub use claim::{SINGLE_CLAIMS, parse_single_claim};
 pub use destinations::ClaimDestinations;
-pub use request::{CheckedScope, ScopeRequestError, check_requested};
-pub use list::{MAX_SCOPE_LEN, MAX_SCOPES, Scope, InvalidScopeError, ScopeList};
+pub use list::{InvalidScopeError, MAX_SCOPE_LEN, MAX_SCOPES, Scope, ScopeList};
 pub(crate) use matcher::capability_set_group;
 pub use matcher::{HeldScopes, canonicalise};
+pub use request::{CheckedScope, ScopeRequestError, check_requested};
 
 pub(crate) use claim::{governing_scope, scope_for_claim};
-pub(crate) use request::GrantedScopes;
 pub(crate) use path::ScopePath;
+pub(crate) use request::GrantedScopes;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::list::{Scope, InvalidScopeError, ScopeList};
+use super::list::{InvalidScopeError, Scope, ScopeList};
 use super::matcher::{HeldScopes, canonicalise};
 use super::system::ScopePrivilege;
 
@@ -31,8 +31,10 @@ pub type CheckedScope = (Scope, Result<(), ScopeRequestError>);
 #[must_use]
 pub fn check_requested(held: &ScopeList, requested: Option<&ScopeList>, path_scopes: &[String]) -> Vec<CheckedScope> {
     let Some(requested) = requested.filter(|list| !list.is_empty()) else {
-        let unprivileged =
-            held.iter().filter(|held| ScopePrivilege::from_scope(held.as_str()) == ScopePrivilege::None).flat_map(|held| canonicalise(held, path_scopes));
+        let unprivileged = held
+            .iter()
+            .filter(|held| ScopePrivilege::from_scope(held.as_str()) == ScopePrivilege::None)
+            .flat_map(|held| canonicalise(held, path_scopes));
         return unprivileged.collect::<ScopeList>().iter().map(|scope| (scope.clone(), Ok(()))).collect();
     };
     let held = HeldScopes::new(held, path_scopes);
@@ -63,7 +65,11 @@ impl<'a> GrantedScopes<'a> {
     /// `wlcg.groups` is not enough, because the group may be optional, and the token's recipient would then reveal more
     /// about the user than the token does.
     pub(crate) fn allows(&self, scope: &Scope) -> bool {
-        if scope.as_str().starts_with(NAMED_GROUP_PREFIX) { self.scopes.has(scope.as_str()) } else { self.held.allows(scope) }
+        if scope.as_str().starts_with(NAMED_GROUP_PREFIX) {
+            self.scopes.has(scope.as_str())
+        } else {
+            self.held.allows(scope)
+        }
     }
 }
 
@@ -95,7 +101,10 @@ mod tests {
 
     #[test]
     fn one_disallowed_scope_rejects_the_request() {
-        assert_eq!(granted("openid", "openid email"), Err(ScopeRequestError::NotAllowed(Scope::parse("email").unwrap())));
+        assert_eq!(
+            granted("openid", "openid email"),
+            Err(ScopeRequestError::NotAllowed(Scope::parse("email").unwrap()))
+        );
         assert_eq!(granted("storage.read:/", "storage.read:/a/../b"), Err(InvalidScopeError::Path.into()));
     }
 

@@ -66,7 +66,9 @@ impl ScopePrivilege {
             "iam:self.write" => Self::OwnAccount,
             "iam:admin.read" | "scim:read" | "registration:read" | "voms:read" => Self::RealmRead,
             "proxy:generate" => Self::RealmWrite,
-            _ if ["iam:admin.", "scim", "registration"].iter().any(|start| scope.starts_with(start)) => Self::RealmWrite,
+            _ if ["iam:admin.", "scim", "registration"].iter().any(|start| scope.starts_with(start)) => {
+                Self::RealmWrite
+            }
             _ => Self::None,
         }
     }

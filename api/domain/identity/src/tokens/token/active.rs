@@ -4,10 +4,10 @@ use raft_store_core::{AbortError, Marker, MarkerId, Read, Revision, StoredRecord
 
 use super::claims::VerifiedToken;
 use super::revoked::RevokedTokens;
-use super::{revoked_grant, owner_limits};
+use super::{owner_limits, revoked_grant};
+use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::client::{self, ClientNotBefore, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::realm::RealmNotBefore;
 use crate::user::{self, UserNotBefore, Users};
 use crate::{restore, tables};
@@ -85,7 +85,11 @@ pub struct ActiveToken {
 ///
 /// # Errors
 /// Inner: see [`InactiveTokenReason`]. Outer: when storage fails.
-pub fn check_active(read: &impl Read, realm: &RealmId, token: &VerifiedToken) -> Result<Result<ActiveToken, InactiveTokenReason>, AbortError> {
+pub fn check_active(
+    read: &impl Read,
+    realm: &RealmId,
+    token: &VerifiedToken,
+) -> Result<Result<ActiveToken, InactiveTokenReason>, AbortError> {
     let (claims, now) = (&token.claims, read.now().seconds());
     if now >= claims.exp {
         return Ok(Err(InactiveTokenReason::Expired));
@@ -125,7 +129,9 @@ pub fn check_active(read: &impl Read, realm: &RealmId, token: &VerifiedToken) ->
             Some(service) if token.jti.revision.0 <= service.row.status_changed_revision => {
                 return Ok(Err(InactiveTokenReason::ClientEnded));
             }
-            Some(service) if owner_limits::is_token_blocked(read, &service, claims)? => return Ok(Err(InactiveTokenReason::OwnerInactive)),
+            Some(service) if owner_limits::is_token_blocked(read, &service, claims)? => {
+                return Ok(Err(InactiveTokenReason::OwnerInactive));
+            }
             Some(_) => {}
         }
     }
@@ -148,8 +154,12 @@ pub fn check_active(read: &impl Read, realm: &RealmId, token: &VerifiedToken) ->
     Ok(match client::get(read, realm, &token.client)? {
         None => Err(InactiveTokenReason::ClientGone),
         Some(client) if !client.row.is_active_at(read.now()) => Err(InactiveTokenReason::ClientSuspended),
-        Some(client) if token.jti.revision.0 <= client.row.status_changed_revision => Err(InactiveTokenReason::ClientEnded),
-        Some(client) if user.is_none() && token.service.is_none() && owner_limits::is_token_blocked(read, &client, claims)? => {
+        Some(client) if token.jti.revision.0 <= client.row.status_changed_revision => {
+            Err(InactiveTokenReason::ClientEnded)
+        }
+        Some(client)
+            if user.is_none() && token.service.is_none() && owner_limits::is_token_blocked(read, &client, claims)? =>
+        {
             Err(InactiveTokenReason::OwnerInactive)
         }
         Some(client) => Ok(ActiveToken { client, user }),

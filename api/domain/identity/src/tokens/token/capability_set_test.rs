@@ -18,11 +18,25 @@ fn setup() -> TokenFixture {
         "wlcg.capabilityset offline_access storage.read:/ storage.modify:/us/tmp compute.create scim:read",
     );
     let group = UserSelector::Group(gid(2));
-    fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Path, group, Some(&["storage.read:/us", "storage.modify:/us"])).unwrap();
     fixture
-        .add_policy(PolicyRule::Permit, MatchingPolicy::Equal, group, Some(&["compute.create", "compute.cancel", "scim:read"]))
+        .add_policy(PolicyRule::Permit, MatchingPolicy::Path, group, Some(&["storage.read:/us", "storage.modify:/us"]))
         .unwrap();
-    fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Path, UserSelector::Group(gid(3)), Some(&["storage.read:/alarm"])).unwrap();
+    fixture
+        .add_policy(
+            PolicyRule::Permit,
+            MatchingPolicy::Equal,
+            group,
+            Some(&["compute.create", "compute.cancel", "scim:read"]),
+        )
+        .unwrap();
+    fixture
+        .add_policy(
+            PolicyRule::Permit,
+            MatchingPolicy::Path,
+            UserSelector::Group(gid(3)),
+            Some(&["storage.read:/alarm"]),
+        )
+        .unwrap();
     fixture
 }
 
@@ -31,10 +45,15 @@ fn set_expands_to_the_groups_scopes_that_client_and_user_may_have() {
     let fixture = setup();
     let granted_scopes = || fixture.explain("app", 1, SET).outcome.map(|scopes| scopes.to_string());
     assert_eq!(granted_scopes().unwrap(), format!("{SET} storage.read:/us compute.create storage.modify:/us/tmp"));
-    fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, UserSelector::Account(uid(1)), Some(&["compute.create"])).unwrap();
+    fixture
+        .add_policy(PolicyRule::Deny, MatchingPolicy::Equal, UserSelector::Account(uid(1)), Some(&["compute.create"]))
+        .unwrap();
     assert_eq!(granted_scopes().unwrap(), format!("{SET} storage.read:/us storage.modify:/us/tmp"));
     fixture.add_app("other", "storage.read:/");
-    assert!(matches!(fixture.explain("other", 1, SET).outcome, Err(IssueTokenError::Scope(ScopeRequestError::NotAllowed(_)))));
+    assert!(matches!(
+        fixture.explain("other", 1, SET).outcome,
+        Err(IssueTokenError::Scope(ScopeRequestError::NotAllowed(_)))
+    ));
     fixture.leave(1, 2);
     assert!(matches!(granted_scopes(), Err(IssueTokenError::Scope(ScopeRequestError::NotMember(_)))));
 }
@@ -45,12 +64,27 @@ fn refresh_with_the_set_gets_no_more_than_was_granted() {
     let scope =
         fixture.explain("app", 1, &format!("offline_access storage.read:/alarm {SET}")).outcome.unwrap().to_string();
     let (realm, app, created_revision) = (fixture.realm(), fixture.login("app").unwrap(), fixture.revision().0);
-    let held = Grant { client_id: "app".into(), user: uid(1).0.to_vec(), scope, born_revision: created_revision, ..Grant::default() };
+    let held = Grant {
+        client_id: "app".into(),
+        user: uid(1).0.to_vec(),
+        scope,
+        born_revision: created_revision,
+        ..Grant::default()
+    };
     let token = fixture
         .store
-        .run(|tx| refresh::create_family(tx, &realm, &app, GrantId([9; 16]), held.clone(), &[5; 32]).map(TxDecision::Commit))
+        .run(|tx| {
+            refresh::create_family(tx, &realm, &app, GrantId([9; 16]), held.clone(), &[5; 32]).map(TxDecision::Commit)
+        })
         .unwrap();
-    fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Path, UserSelector::Group(gid(2)), Some(&["storage.read:/later"])).unwrap();
+    fixture
+        .add_policy(
+            PolicyRule::Permit,
+            MatchingPolicy::Path,
+            UserSelector::Group(gid(2)),
+            Some(&["storage.read:/later"]),
+        )
+        .unwrap();
     let (scopes, audience) = (scope_list(SET), Audience::default());
     let presented = PresentedRefresh {
         token: token.reveal(),

@@ -157,7 +157,9 @@ pub fn verify(
         Ok(kid) => kid,
         Err(error) => return Ok(Err(error)),
     };
-    let Ok(verifier) = keys.verifier(read, &realm.key, &kid)? else { return Ok(Err(TokenVerificationError::UnknownKey)) };
+    let Ok(verifier) = keys.verifier(read, &realm.key, &kid)? else {
+        return Ok(Err(TokenVerificationError::UnknownKey));
+    };
     let claims = match verifier.verify::<AccessClaims>(token, &realm.row.issuer) {
         Ok(claims) => claims,
         Err(error) => return Ok(Err(error)),

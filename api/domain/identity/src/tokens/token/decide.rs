@@ -2,18 +2,18 @@
 
 use raft_store_core::{AbortError, Read, Revision, StoredRecord, Timestamp};
 
+use super::evaluate::{EvaluationInput, OPENID, ScopeSource, evaluate};
 use super::group_limit::GroupLimit;
 use super::jti::GrantId;
-use super::evaluate::{ScopeSource, EvaluationInput, OPENID, evaluate};
-use super::user_claims::TokenUser;
 use super::profile::JwtProfile;
 use super::roles::TokenRoles;
+use super::user_claims::TokenUser;
 use crate::access;
+use crate::access_blocker::UserBlockedError;
 use crate::audience::Audience;
 use crate::binding::{Confirmation, MissingBindingError};
 use crate::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
-use crate::access_blocker::UserBlockedError;
 use crate::realm::{Realm, Realms};
 use crate::restore::{self, IncarnationTag};
 use crate::scope::{ClaimDestinations, ScopeList, ScopeRequestError};
@@ -294,7 +294,11 @@ pub(super) fn compute_lifetime(client: &Client, realm: &Realm, expires_in: Optio
 ///
 /// # Errors
 /// Inner: see [`IssueTokenError`]. Outer: when storage fails.
-pub fn decide(read: &impl Read, realm: &StoredRecord<Realms>, request: &IssueTokenRequest<'_>) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
+pub fn decide(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    request: &IssueTokenRequest<'_>,
+) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
     let terms = DecisionInput {
         client: request.client.stored(),
         method: request.client.method(),
@@ -304,8 +308,9 @@ pub fn decide(read: &impl Read, realm: &StoredRecord<Realms>, request: &IssueTok
         audience: request.audience,
         expires_in: request.expires_in,
     };
-    Ok(decide_with(read, realm, &terms)?
-        .and_then(|permit| Ok(TokenPermit { confirmation: request.client.possession().binding_for(request.client.record())?, ..permit })))
+    Ok(decide_with(read, realm, &terms)?.and_then(|permit| {
+        Ok(TokenPermit { confirmation: request.client.possession().binding_for(request.client.record())?, ..permit })
+    }))
 }
 
 /// The inputs of a decision. The client need not be authenticated.
@@ -341,11 +346,14 @@ pub(super) fn decide_with(
         user,
         groups: request.subject.groups(),
         exchanged: exchanged.is_some(),
-        service: exchanged.and_then(|subject| if let DelegatedSubject::Service(id) = &subject.delegated { Some(id) } else { None }),
+        service: exchanged
+            .and_then(|subject| if let DelegatedSubject::Service(id) = &subject.delegated { Some(id) } else { None }),
         grant: request.grant,
         scopes: match request.subject {
             TokenSubject::Client => ScopeSource::Request(request.scopes),
-            TokenSubject::User(_) | TokenSubject::Exchanged(_) => ScopeSource::Grant(request.scopes.unwrap_or(&no_scopes)),
+            TokenSubject::User(_) | TokenSubject::Exchanged(_) => {
+                ScopeSource::Grant(request.scopes.unwrap_or(&no_scopes))
+            }
         },
     };
     let evaluation = evaluate(read, realm, &input)?;
@@ -353,7 +361,8 @@ pub(super) fn decide_with(
         Ok(scopes) => scopes,
         Err(error) => return Ok(Err(error)),
     };
-    let token_user = evaluation.user.map(|token_user| token_user.in_sector(read, realm, &client.pairwise_sector)).transpose()?;
+    let token_user =
+        evaluation.user.map(|token_user| token_user.in_sector(read, realm, &client.pairwise_sector)).transpose()?;
     let sector = if token_user.is_some() { client.pairwise_sector.clone() } else { String::new() };
     let signed_in = token_user.map(|token_user| request.subject.to_login(token_user));
     if signed_in.as_ref().is_some_and(|login| !Amr::is_multi_factor(&login.amr))
@@ -362,7 +371,9 @@ pub(super) fn decide_with(
         return Ok(Err(IssueTokenError::SecondFactorRequired));
     }
     let applications = request.audience.values().iter().map(String::as_str).chain([request.client.key.1.as_str()]);
-    let roles = signed_in.as_ref().map(|login| TokenRoles::load(read, request.client, (&login.user, evaluation.profile), applications));
+    let roles = signed_in
+        .as_ref()
+        .map(|login| TokenRoles::load(read, request.client, (&login.user, evaluation.profile), applications));
     let roles = roles.transpose()?.unwrap_or_default();
     if let Some(login) = signed_in.as_ref().filter(|login| !roles.is_empty() && !Amr::is_multi_factor(&login.amr))
         && access::roles_require_second_factor(read, realm, login.user.id())?

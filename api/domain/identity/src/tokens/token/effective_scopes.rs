@@ -3,12 +3,12 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::Value;
 
+use super::active::ActiveToken;
 use super::affiliation::VOPERSON_ID;
 use super::claims::{AccessClaims, VerifiedToken};
-use super::evaluate::{current_user_scopes, current_client_scopes};
-use super::active::ActiveToken;
-use super::user_claims::{TokenUser, ROLES, ROLES_OF};
+use super::evaluate::{current_client_scopes, current_user_scopes};
 use super::profile::{JwtProfile, WLCG_VERSION_CLAIM};
+use super::user_claims::{ROLES, ROLES_OF, TokenUser};
 use crate::realm::Realms;
 use crate::scope::ScopeList;
 

@@ -5,16 +5,18 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::decide::IssueTokenError;
 use super::group_limit::GroupLimit;
 use super::owner_limits;
-use super::user_claims::TokenUser;
 use super::profile::JwtProfile;
+use super::user_claims::TokenUser;
+use crate::access_blocker::{self, AccessMethod, UserBlockedError};
 use crate::client::{self, AuthMethod, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
-use crate::access_blocker::{self, UserBlockedError, AccessMethod};
-use crate::policy::{ScopePolicyDecision, ApplicablePolicies, PolicyRule};
+use crate::policy::{ApplicablePolicies, PolicyRule, ScopePolicyDecision};
 use crate::realm::Realms;
 use crate::role::{self, Role};
 use crate::scope::system::{ScopePrivilege, self_service_scope};
-use crate::scope::{HeldScopes, MAX_SCOPES, Scope, ScopeList, ScopeRequestError, capability_set_group, governing_scope, check_requested};
+use crate::scope::{
+    HeldScopes, MAX_SCOPES, Scope, ScopeList, ScopeRequestError, capability_set_group, check_requested, governing_scope,
+};
 use crate::user;
 
 /// The scope that no policy can deny, because it reveals nothing but the user's ID.
@@ -127,7 +129,11 @@ impl TokenEvaluation {
 }
 
 /// Evaluates a token request. The client must belong to this realm, and both must be read from the same state.
-pub(super) fn evaluate(read: &impl Read, realm: &StoredRecord<Realms>, input: &EvaluationInput<'_>) -> Result<TokenEvaluation, AbortError> {
+pub(super) fn evaluate(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    input: &EvaluationInput<'_>,
+) -> Result<TokenEvaluation, AbortError> {
     let (held, path_scopes) = (input.client.row.scopes()?, realm.row.path_scopes.as_slice());
     let profile = JwtProfile::choose(&held, realm.row.default_profile()?);
     let (token_user, user_error) = load_user(read, realm, input)?;
@@ -144,12 +150,14 @@ pub(super) fn evaluate(read: &impl Read, realm: &StoredRecord<Realms>, input: &E
             verdicts
         }
         (Some(_), Some(token_user)) => {
-            let (policies, roles) = (token_user.load_policies(read, realm)?, load_roles(read, realm, token_user, &held)?);
+            let (policies, roles) =
+                (token_user.load_policies(read, realm)?, load_roles(read, realm, token_user, &held)?);
             let evaluate_held = |scope: &Scope| evaluate_for_user(&policies, token_user, &roles, scope);
             let verdicts = evaluate_scopes((&held, path_scopes), input.scopes, evaluate_held);
             // A grant holds the scopes that its user saw, and nothing is added later.
             if matches!(input.scopes, ScopeSource::Request(_)) {
-                let verdicts = expand_capability_sets(verdicts, (token_user, &policies), (&held, path_scopes), evaluate_held);
+                let verdicts =
+                    expand_capability_sets(verdicts, (token_user, &policies), (&held, path_scopes), evaluate_held);
                 add_self_service_scopes(verdicts, evaluate_held)?
             } else {
                 verdicts
@@ -171,8 +179,9 @@ pub(super) fn current_user_scopes(
 ) -> Result<ScopeList, AbortError> {
     let held = client.row.scopes()?;
     let (policies, roles) = (token_user.load_policies(read, realm)?, load_roles(read, realm, token_user, &held)?);
-    let verdicts =
-        evaluate_scopes((&held, &realm.row.path_scopes), ScopeSource::Grant(scopes), |scope| evaluate_for_user(&policies, token_user, &roles, scope));
+    let verdicts = evaluate_scopes((&held, &realm.row.path_scopes), ScopeSource::Grant(scopes), |scope| {
+        evaluate_for_user(&policies, token_user, &roles, scope)
+    });
     let granted = verdicts.into_iter().filter(|(_, verdict)| verdict.is_granted());
     Ok(granted.map(|(scope, _)| scope).collect())
 }
@@ -221,7 +230,8 @@ fn load_user(
 ) -> Result<(Option<TokenUser>, Option<IssueTokenError>), AbortError> {
     let Some(id) = input.user else { return Ok((None, None)) };
     let Some(user) = user::get(read, &realm.key, id)? else { return Ok((None, Some(IssueTokenError::UserNotFound))) };
-    let blocker = access_blocker::find_in_realm(read, &realm.row, &user, AccessMethod::from_grant(input.grant, input.exchanged))?;
+    let blocker =
+        access_blocker::find_in_realm(read, &realm.row, &user, AccessMethod::from_grant(input.grant, input.exchanged))?;
     let error = blocker.map(|blocker| UserBlockedError::new(&user, blocker).into());
     Ok((Some(TokenUser::load(read, realm, user)?.limit_groups(input.groups)), error))
 }
@@ -267,7 +277,14 @@ fn expand_capability_sets(
             continue;
         };
         let (permitted, held) = (policies.scopes_permitted_to(group, held), HeldScopes::new(held, path_scopes));
-        additional.extend(permitted.iter().filter(|candidate| held.allows(candidate) && ScopePrivilege::from_scope(candidate.as_str()) == ScopePrivilege::None).cloned());
+        additional.extend(
+            permitted
+                .iter()
+                .filter(|candidate| {
+                    held.allows(candidate) && ScopePrivilege::from_scope(candidate.as_str()) == ScopePrivilege::None
+                })
+                .cloned(),
+        );
     }
     for scope in additional {
         if verdicts.iter().all(|(existing, _)| *existing != scope) {
@@ -284,9 +301,11 @@ fn add_self_service_scopes(
     evaluate_held: impl Fn(&Scope) -> ScopeVerdict,
 ) -> Result<Vec<(Scope, ScopeVerdict)>, AbortError> {
     let is_named = |part: &str| verdicts.iter().any(|(scope, _)| scope.as_str() == part);
-    let lack_role = verdicts.iter().filter(|(_, verdict)| *verdict == ScopeVerdict::Dropped(ScopeDropReason::MissingRole));
+    let lack_role =
+        verdicts.iter().filter(|(_, verdict)| *verdict == ScopeVerdict::Dropped(ScopeDropReason::MissingRole));
     let parts = lack_role.filter_map(|(scope, _)| self_service_scope(scope.as_str())).filter(|part| !is_named(part));
-    let parts: ScopeList = parts.map(Scope::parse).collect::<Result<_, _>>().map_err(|_| AbortError::corrupt("self-service scope"))?;
+    let parts: ScopeList =
+        parts.map(Scope::parse).collect::<Result<_, _>>().map_err(|_| AbortError::corrupt("self-service scope"))?;
     verdicts.extend(parts.iter().map(|part| (part.clone(), evaluate_held(part))));
     Ok(verdicts)
 }
@@ -299,7 +318,9 @@ pub(super) fn load_roles(
     token_user: &TokenUser,
     held: &ScopeList,
 ) -> Result<Vec<Role>, AbortError> {
-    let needs_role = |scope: &Scope| !matches!(ScopePrivilege::from_scope(scope.as_str()), ScopePrivilege::None | ScopePrivilege::OwnAccount);
+    let needs_role = |scope: &Scope| {
+        !matches!(ScopePrivilege::from_scope(scope.as_str()), ScopePrivilege::None | ScopePrivilege::OwnAccount)
+    };
     if token_user.is_limited() || !held.iter().any(needs_role) {
         return Ok(Vec::new());
     }
@@ -311,7 +332,12 @@ pub(super) fn load_roles(
 }
 
 /// Decides whether a user with these roles may have a scope that the client holds.
-pub(super) fn evaluate_for_user(policies: &ApplicablePolicies, token_user: &TokenUser, roles: &[Role], scope: &Scope) -> ScopeVerdict {
+pub(super) fn evaluate_for_user(
+    policies: &ApplicablePolicies,
+    token_user: &TokenUser,
+    roles: &[Role],
+    scope: &Scope,
+) -> ScopeVerdict {
     if scope.as_str() == OPENID {
         return ScopeVerdict::Granted(ScopeGrantReason::OpenId);
     }
@@ -319,14 +345,18 @@ pub(super) fn evaluate_for_user(policies: &ApplicablePolicies, token_user: &Toke
         ScopePrivilege::None => true,
         _ if token_user.is_limited() => false,
         ScopePrivilege::OwnAccount => true,
-        ScopePrivilege::RealmRead | ScopePrivilege::RealmWrite => roles.iter().any(|role| role.grants_scope(scope.as_str())),
+        ScopePrivilege::RealmRead | ScopePrivilege::RealmWrite => {
+            roles.iter().any(|role| role.grants_scope(scope.as_str()))
+        }
     };
     if !is_allowed {
         return ScopeVerdict::Dropped(ScopeDropReason::MissingRole);
     }
     match policies.decide(&governing_scope(scope)) {
         None => ScopeVerdict::Dropped(ScopeDropReason::NoPolicy),
-        Some(decision) if decision.rule == PolicyRule::Permit => ScopeVerdict::Granted(ScopeGrantReason::Policy(decision)),
+        Some(decision) if decision.rule == PolicyRule::Permit => {
+            ScopeVerdict::Granted(ScopeGrantReason::Policy(decision))
+        }
         Some(decision) => ScopeVerdict::Dropped(ScopeDropReason::Policy(decision)),
     }
 }

@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::decide::{IssueTokenError, compute_lifetime};
-use super::evaluate::{ScopeSource, EvaluationInput, ScopeVerdict, evaluate};
+use super::evaluate::{EvaluationInput, ScopeSource, ScopeVerdict, evaluate};
 use super::profile::JwtProfile;
 use crate::client::{Clients, GrantType};
 use crate::ids::UserId;
@@ -82,7 +82,11 @@ pub fn preview_scopes(
 ///
 /// # Errors
 /// When storage fails.
-pub fn explain(read: &impl Read, realm: &StoredRecord<Realms>, request: &PreviewRequest<'_>) -> Result<TokenExplanation, AbortError> {
+pub fn explain(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    request: &PreviewRequest<'_>,
+) -> Result<TokenExplanation, AbortError> {
     if request.client.key.0 != realm.key {
         return Err(AbortError::corrupt("client of another realm"));
     }

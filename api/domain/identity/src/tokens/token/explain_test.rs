@@ -91,7 +91,12 @@ fn random_fixture(rng: &mut TestRng) -> TokenFixture {
     if rng.below(2) == 0 {
         fixture.delete_policy(1);
     }
-    let selectors = [UserSelector::AllUsers, UserSelector::Account(uid(1)), UserSelector::Group(gid(2)), UserSelector::Account(uid(2))];
+    let selectors = [
+        UserSelector::AllUsers,
+        UserSelector::Account(uid(1)),
+        UserSelector::Group(gid(2)),
+        UserSelector::Account(uid(2)),
+    ];
     for _ in 0..rng.below(6) {
         let rule = [PolicyRule::Permit, PolicyRule::Deny][rng.below(2)];
         let (matching, scopes) = POLICIES[rng.below(POLICIES.len())];
@@ -179,8 +184,14 @@ fn an_explanation_equals_what_is_issued() {
             assert_eq!(reported.outcome, real.clone().map(|(scopes, _)| scopes), "{context}");
             assert_eq!(reported.groups, real.map(|(_, groups)| groups).unwrap_or_default(), "{context}");
 
-            let held =
-                fixture.store.with_view(|view| client::get(view, &vo(), &id(app))).unwrap().unwrap().row.scopes().unwrap();
+            let held = fixture
+                .store
+                .with_view(|view| client::get(view, &vo(), &id(app)))
+                .unwrap()
+                .unwrap()
+                .row
+                .scopes()
+                .unwrap();
             match &reported.outcome {
                 Err(_) => rejected_count += 1,
                 Ok(scopes) => {
@@ -195,20 +206,29 @@ fn an_explanation_equals_what_is_issued() {
             }
         }
     }
-    assert!(issued_count > 1_000 && rejected_count > 1_000 && dropped > 500, "cases of all kinds: {issued_count} {rejected_count} {dropped}");
+    assert!(
+        issued_count > 1_000 && rejected_count > 1_000 && dropped > 500,
+        "cases of all kinds: {issued_count} {rejected_count} {dropped}"
+    );
 }
 
 #[test]
 fn each_scope_has_a_reason() {
     let fixture = TokenFixture::with_default_realm("openid profile email compute.read scim:read storage.read:/");
-    let deny = |selectors, scope: &'static str| fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, selectors, Some(&[scope])).unwrap();
+    let deny = |selectors, scope: &'static str| {
+        fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, selectors, Some(&[scope])).unwrap()
+    };
     let by_account = deny(UserSelector::Account(uid(1)), "profile");
     let by_group = deny(UserSelector::Group(gid(2)), "email");
     let reported = fixture.explain("app", 1, "openid profile email compute.read scim:read storage.read:/a");
     assert_eq!(reported.outcome.as_ref().unwrap().to_string(), "openid compute.read storage.read:/a");
     let because: Vec<_> = reported.scopes.iter().map(|one| (one.scope.as_str(), &one.verdict)).collect();
     let by = |level, policy, rule| policy::ScopePolicyDecision { level, policy, rule };
-    let default = ScopeVerdict::Granted(ScopeGrantReason::Policy(by(policy::ScopePolicyLevel::Default, policy::PolicyId(1), PolicyRule::Permit)));
+    let default = ScopeVerdict::Granted(ScopeGrantReason::Policy(by(
+        policy::ScopePolicyLevel::Default,
+        policy::PolicyId(1),
+        PolicyRule::Permit,
+    )));
     let dropped = |level, policy| ScopeVerdict::Dropped(ScopeDropReason::Policy(by(level, policy, PolicyRule::Deny)));
     assert_eq!(
         because,
@@ -225,6 +245,9 @@ fn each_scope_has_a_reason() {
     fixture.delete_policy(1);
     let reported = fixture.explain("app", 1, "openid compute.read offline_access");
     assert_eq!(reported.scopes[1].verdict, ScopeVerdict::Dropped(ScopeDropReason::NoPolicy));
-    assert!(matches!(&reported.scopes[2].verdict, ScopeVerdict::Rejected(crate::scope::ScopeRequestError::NotAllowed(_))));
+    assert!(matches!(
+        &reported.scopes[2].verdict,
+        ScopeVerdict::Rejected(crate::scope::ScopeRequestError::NotAllowed(_))
+    ));
     assert!(matches!(reported.outcome, Err(IssueTokenError::Scope(_))));
 }

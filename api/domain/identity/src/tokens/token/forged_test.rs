@@ -84,7 +84,10 @@ fn header_with_other_members_than_kid_and_alg_is_rejected() {
     ] {
         let header = format!(r#"{{"kid":"es1","alg":"ES256",{extra}}}"#);
         let error = verification_error(&fixture, &sign_token(&header, &claims));
-        assert!(matches!(error, Some(TokenVerificationError::Header | TokenVerificationError::Malformed)), "{extra}: {error:?}");
+        assert!(
+            matches!(error, Some(TokenVerificationError::Header | TokenVerificationError::Malformed)),
+            "{extra}: {error:?}"
+        );
     }
     // A key ID is only looked up by its exact value.
     for kid in ["../../dev/null", "' OR 1=1 --", r"es1\u0000", "es1 ", "ES1", "", &"k".repeat(5_000), r"\ud800"] {
@@ -188,7 +191,12 @@ fn an_ecdsa_signature_has_one_form() {
     for bad in
         [der.as_ref(), &[0; 64], &[0xff; 64], &signature[..63], &[&signature[..], &[0]].concat(), &padded, r, &[]]
     {
-        assert_eq!(verification_error(&fixture, &with(bad)), Some(TokenVerificationError::Signature), "{} bytes", bad.len());
+        assert_eq!(
+            verification_error(&fixture, &with(bad)),
+            Some(TokenVerificationError::Signature),
+            "{} bytes",
+            bad.len()
+        );
     }
     // A signature whose `s` has the high form, which some implementations accept as well.
     let high = loop {
@@ -199,7 +207,11 @@ fn an_ecdsa_signature_has_one_form() {
     };
     assert_eq!(verification_error(&fixture, &with(&high)), Some(TokenVerificationError::Signature));
     for _ in 0..32 {
-        assert_eq!(verification_error(&fixture, &fixture.issue_token("robot")), None, "ours has the lower form each time");
+        assert_eq!(
+            verification_error(&fixture, &fixture.issue_token("robot")),
+            None,
+            "ours has the lower form each time"
+        );
     }
 }
 

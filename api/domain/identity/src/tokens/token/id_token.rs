@@ -9,11 +9,14 @@ use serde_json::{Map, Value};
 use super::claims::distinct;
 use super::decide::TokenPermit;
 use super::pairwise;
-use super::user_claims::TokenUser;
 use super::profile::{JwtProfile, WLCG_VERSION};
+use super::user_claims::TokenUser;
 use crate::client;
 use crate::ids::{ClientId, UserId};
-use crate::keys::{IdTokenSigner, KeyCache, SignError, TokenVerificationError, parse_kid, load_id_token_secret, verify_with_client_secret};
+use crate::keys::{
+    IdTokenSigner, KeyCache, SignError, TokenVerificationError, load_id_token_secret, parse_kid,
+    verify_with_client_secret,
+};
 use crate::realm::Realms;
 
 /// Maximum size of an ID token in bytes. It is sent in a response body and includes the user's groups whether or not
@@ -118,12 +121,18 @@ fn build_user_claims(permit: &TokenPermit, token_user: &TokenUser) -> Map<String
     let is_requested = |name: &str| {
         requested.id_token.iter().any(|claim| claim == name || (claim == "email" && name == "email_verified"))
     };
-    claims.extend(token_user.userinfo_claims(&permit.scopes, permit.profile).into_iter().filter(|(name, _)| is_requested(name)));
+    claims.extend(
+        token_user.userinfo_claims(&permit.scopes, permit.profile).into_iter().filter(|(name, _)| is_requested(name)),
+    );
     claims
 }
 
 /// Builds the claims of an ID token as JSON. For `auth_time`, see [`IdTokenRequest`].
-pub(super) fn build_claims(permit: &TokenPermit, auth_time: bool, binding: ResponseBinding<'_>) -> Result<Vec<u8>, IdTokenError> {
+pub(super) fn build_claims(
+    permit: &TokenPermit,
+    auth_time: bool,
+    binding: ResponseBinding<'_>,
+) -> Result<Vec<u8>, IdTokenError> {
     let login = permit.login.as_ref().filter(|_| permit.has_id_token()).ok_or(IdTokenError::NotPermitted)?;
     let iat = permit.now.seconds();
     let wlcg = permit.profile == JwtProfile::Wlcg;

@@ -3,13 +3,13 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
+use super::active::{ActiveToken, InactiveTokenReason, check_active};
 use super::claims::{AccessClaims, VerifiedToken, verify};
+use super::evaluate::{current_client_scopes, current_user_scopes};
 use super::groups::retain_current;
-use super::evaluate::{current_user_scopes, current_client_scopes};
-use super::active::{InactiveTokenReason, ActiveToken, check_active};
-use super::user_claims::{TokenUser, ROLES, WLCG_GROUPS, is_user_claim};
 use super::profile::JwtProfile;
 use super::roles;
+use super::user_claims::{ROLES, TokenUser, WLCG_GROUPS, is_user_claim};
 use crate::binding::Confirmation;
 use crate::client::AuthenticatedClient;
 use crate::grant::GrantSubject;
@@ -116,8 +116,16 @@ fn introspect_access_token(
         }
     };
     let caller_scopes = caller.record().scopes()?;
-    let roles = token_user.as_ref().map(|token_user| roles::current_role_claims(read, &client, token_user, &token.claims)).transpose()?;
-    let mut out = build_fields(token, &filter_visible_scopes(&scopes, &caller_scopes, &realm.row.path_scopes), &scopes, token_user.as_ref());
+    let roles = token_user
+        .as_ref()
+        .map(|token_user| roles::current_role_claims(read, &client, token_user, &token.claims))
+        .transpose()?;
+    let mut out = build_fields(
+        token,
+        &filter_visible_scopes(&scopes, &caller_scopes, &realm.row.path_scopes),
+        &scopes,
+        token_user.as_ref(),
+    );
     out.extend(roles.into_iter().flatten());
     Ok(Introspection::Active(out))
 }
@@ -143,9 +151,14 @@ fn introspect_refresh_token(
     let granted = family.row.grant()?.scopes()?;
     let (scopes, sub, name) = match subject {
         GrantSubject::User(user) => {
-            let token_user = TokenUser::load(read, realm, *user)?.in_sector(read, realm, &client.row.pairwise_sector)?;
+            let token_user =
+                TokenUser::load(read, realm, *user)?.in_sector(read, realm, &client.row.pairwise_sector)?;
             let name = token_user.row().user_name.clone();
-            (current_user_scopes(read, realm, &client, &token_user, &granted)?, token_user.subject().to_string(), Some(name))
+            (
+                current_user_scopes(read, realm, &client, &token_user, &granted)?,
+                token_user.subject().to_string(),
+                Some(name),
+            )
         }
         GrantSubject::Service(service) => {
             (current_client_scopes(read, realm, (&client, Some(&service)), &granted)?, service.to_string(), None)
@@ -175,8 +188,14 @@ fn filter_visible_scopes(scopes: &ScopeList, caller_scopes: &ScopeList, path_sco
 }
 
 /// Builds the response's fields for an access token.
-fn build_fields(token: VerifiedToken, visible: &ScopeList, scopes: &ScopeList, token_user: Option<&TokenUser>) -> Map<String, Value> {
-    let mut user_claims = token_user.map_or_else(Map::new, |token_user| build_user_claims(&token.claims, scopes, token_user));
+fn build_fields(
+    token: VerifiedToken,
+    visible: &ScopeList,
+    scopes: &ScopeList,
+    token_user: Option<&TokenUser>,
+) -> Map<String, Value> {
+    let mut user_claims =
+        token_user.map_or_else(Map::new, |token_user| build_user_claims(&token.claims, scopes, token_user));
     let claims = token.claims;
     let mut out = Map::new();
     out.insert("active".into(), true.into());

@@ -7,11 +7,11 @@ use serde_json::{Map, Value};
 use super::decide::{DelegatedSubject, ExchangedSubject, IssueTokenError, TokenPermit, UserLogin};
 use super::group_limit::PROXY_GROUPS;
 use super::jti::Jti;
-use super::user_claims::{ROLES, WLCG_GROUPS};
 use super::profile::{JwtProfile, WLCG_ANY_AUDIENCE, WLCG_VERSION};
+use super::user_claims::{ROLES, WLCG_GROUPS};
 use super::{act, groups, roles};
 use crate::binding::Confirmation;
-use crate::keys::{MAX_TOKEN_BYTES, SignError, Signer, JwtType};
+use crate::keys::{JwtType, MAX_TOKEN_BYTES, SignError, Signer};
 use crate::scope::ScopeList;
 use crate::session::Amr;
 
@@ -178,7 +178,9 @@ fn build_user_claims(permit: &TokenPermit) -> Map<String, Value> {
         _ => include_authn_info,
     });
     permit.add_wlcg_groups(&mut out);
-    out.extend(permit.roles.to_claims(profile, &roles::target_applications(permit.audience.values(), permit.client.as_str())));
+    out.extend(
+        permit.roles.to_claims(profile, &roles::target_applications(permit.audience.values(), permit.client.as_str())),
+    );
     if let Some(limit) = &permit.groups {
         out.insert(PROXY_GROUPS.into(), limit.names().into());
     }

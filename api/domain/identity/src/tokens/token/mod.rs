@@ -5,10 +5,12 @@
 //! reasons for a decision.
 
 mod act;
+mod active;
 mod affiliation;
 mod claims;
 mod decide;
-mod revoked_grant;
+mod effective_scopes;
+mod evaluate;
 mod explain;
 mod group_limit;
 mod groups;
@@ -16,20 +18,18 @@ mod id_token;
 mod introspect;
 mod issue;
 pub mod jti;
-mod evaluate;
-mod active;
 mod owner_limits;
 pub(crate) mod pairwise;
-mod user_claims;
-mod effective_scopes;
-mod profile;
 mod preview;
+mod profile;
 mod revocation_list;
 mod revoke;
 pub mod revoked;
+mod revoked_grant;
 mod roles;
-mod size;
 mod simulation;
+mod size;
+mod user_claims;
 mod userinfo;
 
 #[cfg(test)]
@@ -50,32 +50,32 @@ mod user_test;
 mod userinfo_test;
 
 pub use act::{MAX_ACTORS, parse_actors};
+pub use active::{ActiveToken, ConsentNotBefore, InactiveTokenReason, check_active};
 pub(crate) use affiliation::CLAIMS as AFFILIATION_CLAIMS;
 pub use claims::{AccessClaims, OneOrMany, VerifiedToken, verify};
 pub use decide::{
-    DelegatedSubject, IssueTokenRequest, ExchangedSubject, InvalidExpiresInError, IssueTokenError, TokenPermit, TokenSubject, UserSubject, decide,
-    parse_expires_in,
+    DelegatedSubject, ExchangedSubject, InvalidExpiresInError, IssueTokenError, IssueTokenRequest, TokenPermit,
+    TokenSubject, UserSubject, decide, parse_expires_in,
 };
-pub(crate) use revoked_grant::revoke_grant_tokens;
-pub use revoked_grant::{RevokedGrant, RevokedGrants};
-pub use explain::{TokenExplanation, PreviewRequest, ScopeExplanation, explain, preview_scopes};
+pub use effective_scopes::effective_scopes;
+pub use evaluate::{ScopeDropReason, ScopeGrantReason, ScopeVerdict};
+pub use explain::{PreviewRequest, ScopeExplanation, TokenExplanation, explain, preview_scopes};
 pub use group_limit::GroupLimit;
 pub(crate) use id_token::MAX_ID_TOKEN_BYTES;
-pub use id_token::{IdTokenRequest, IdTokenClaims, IdTokenError, issue_id_token, verify_id_token};
-pub use introspect::{IntrospectionInactiveReason, IntrospectionDenial, Introspection, introspect};
+pub use id_token::{IdTokenClaims, IdTokenError, IdTokenRequest, issue_id_token, verify_id_token};
+pub use introspect::{Introspection, IntrospectionDenial, IntrospectionInactiveReason, introspect};
 pub use issue::{PreparedToken, issue};
 pub use jti::{GrantId, Jti};
-pub use evaluate::{ScopeDropReason, ScopeGrantReason, ScopeVerdict};
-pub use active::{ConsentNotBefore, InactiveTokenReason, ActiveToken, check_active};
 pub(crate) use owner_limits::list_blocked_owners;
-pub(crate) use user_claims::CLAIMS as PERSON_CLAIMS;
-pub use effective_scopes::effective_scopes;
-pub use profile::{JwtProfile, WLCG_ANY_AUDIENCE};
 pub use preview::{TokenPreview, preview_tokens};
+pub use profile::{JwtProfile, WLCG_ANY_AUDIENCE};
 pub(crate) use revocation_list::record_erased_user;
 pub use revocation_list::{ErasedSubjects, RevocationListError, build_revocation_page};
-pub use revoke::{TokenNotFoundError, RevocationOutcome, revoke_all, revoke, revoke_by_id};
-pub use size::{TokenSizeEstimate, LARGE_TOKEN_BYTES, estimate_size};
+pub use revoke::{RevocationOutcome, TokenNotFoundError, revoke, revoke_all, revoke_by_id};
+pub(crate) use revoked_grant::revoke_grant_tokens;
+pub use revoked_grant::{RevokedGrant, RevokedGrants};
 pub use simulation::{ScopePolicySimulation, list_permitted_scopes, list_scopes_in_use};
+pub use size::{LARGE_TOKEN_BYTES, TokenSizeEstimate, estimate_size};
+pub(crate) use user_claims::CLAIMS as PERSON_CLAIMS;
 pub(crate) use userinfo::build_claims_without_token;
-pub use userinfo::{UserinfoResponse, UserinfoDenial, build_userinfo};
+pub use userinfo::{UserinfoDenial, UserinfoResponse, build_userinfo};

@@ -5,21 +5,30 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use super::claims::AccessClaims;
 use super::evaluate::{ScopeDropReason, ScopeVerdict, evaluate_for_user, load_roles};
 use super::user_claims::TokenUser;
+use crate::access_blocker::{self, AccessMethod};
 use crate::client::{Clients, GrantType, registration};
 use crate::ids::{RealmId, UserId};
-use crate::access_blocker::{self, AccessMethod};
 use crate::realm::{self, Realms};
 use crate::scope::{HeldScopes, Scope, ScopeList};
 use crate::user::{self, Users};
 
-fn load_active_user(read: &impl Read, realm: &RealmId, id: UserId, method: AccessMethod) -> Result<Option<StoredRecord<Users>>, AbortError> {
+fn load_active_user(
+    read: &impl Read,
+    realm: &RealmId,
+    id: UserId,
+    method: AccessMethod,
+) -> Result<Option<StoredRecord<Users>>, AbortError> {
     let Some(user) = user::get(read, realm, id)? else { return Ok(None) };
     Ok(access_blocker::find(read, &user, method)?.is_none().then_some(user))
 }
 
 /// Loads the client's owners. Returns `None` if it has none or if any of them is blocked, since each of them can use
 /// its credentials.
-fn load_active_owners(read: &impl Read, client: &StoredRecord<Clients>, method: AccessMethod) -> Result<Option<Vec<StoredRecord<Users>>>, AbortError> {
+fn load_active_owners(
+    read: &impl Read,
+    client: &StoredRecord<Clients>,
+    method: AccessMethod,
+) -> Result<Option<Vec<StoredRecord<Users>>>, AbortError> {
     let ((realm, id), mut owners) = (&client.key, Vec::new());
     for id in registration::list_accountable_owners(read, realm, id)? {
         let Some(owner) = load_active_user(read, realm, id, method)? else { return Ok(None) };
@@ -33,7 +42,8 @@ pub(crate) fn list_blocked_owners(read: &impl Read, client: &StoredRecord<Client
     let ((realm, id), mut blocked) = (&client.key, Vec::new());
     if client.row.can_act_for_itself() && !client.row.owner_scope.is_empty() {
         for id in registration::list_accountable_owners(read, realm, id)? {
-            let owner = load_active_user(read, realm, id, AccessMethod::from_grant(GrantType::ClientCredentials, false))?;
+            let owner =
+                load_active_user(read, realm, id, AccessMethod::from_grant(GrantType::ClientCredentials, false))?;
             blocked.extend(owner.is_none().then_some(id));
         }
     }
@@ -88,7 +98,11 @@ pub(super) fn remaining_scopes(
 /// Returns whether an issued token for `subject` is inactive because an owner is blocked and the token has a scope that
 /// the owners chose, or no scope at all. Services that only check whether a token is active read its scopes from the
 /// token itself.
-pub(super) fn is_token_blocked(read: &impl Read, subject: &StoredRecord<Clients>, claims: &AccessClaims) -> Result<bool, AbortError> {
+pub(super) fn is_token_blocked(
+    read: &impl Read,
+    subject: &StoredRecord<Clients>,
+    claims: &AccessClaims,
+) -> Result<bool, AbortError> {
     if subject.row.owner_scope.is_empty() || load_active_owners(read, subject, AccessMethod::AccessToken)?.is_some() {
         return Ok(false);
     }

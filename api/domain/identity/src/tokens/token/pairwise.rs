@@ -66,7 +66,12 @@ pub(crate) fn to_subject(read: &impl Read, realm: &RealmId, sector: &str, user: 
 }
 
 /// Returns the ID of the user who has this subject in a sector.
-pub(crate) fn to_user_id(read: &impl Read, realm: &RealmId, sector: &str, subject: UserId) -> Result<UserId, AbortError> {
+pub(crate) fn to_user_id(
+    read: &impl Read,
+    realm: &RealmId,
+    sector: &str,
+    subject: UserId,
+) -> Result<UserId, AbortError> {
     if let Some(user) = find_imported(read, (realm, sector), SUBJECT_TO_USER, subject)? {
         return Ok(user);
     }

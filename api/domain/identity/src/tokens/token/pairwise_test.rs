@@ -47,11 +47,20 @@ fn c10_logout_and_requests_understand_a_pairwise_subject() {
     flow.patch_client("web", &ClientPatch { pairwise_sector: Some("rp.example".into()), ..ClientPatch::default() });
     let permit = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap().permit;
     let (inner_fixture, realm) = (&flow.fixture, flow.fixture.realm());
-    let signer = inner_fixture.store.with_view(|view| inner_fixture.keys.id_token_signer(view, &realm.row, flow.authenticate_client("web").stored()));
+    let signer = inner_fixture.store.with_view(|view| {
+        inner_fixture.keys.id_token_signer(view, &realm.row, flow.authenticate_client("web").stored())
+    });
     let request = super::IdTokenRequest { nonce: None, auth_time: false, access_token: "" };
     let hint = super::issue_id_token(&permit, &request, &signer.unwrap().unwrap(), [1; 16]).unwrap();
     let request = LogoutParams { id_token_hint: Some(&hint), ..LogoutParams::default() };
-    assert_eq!(inner_fixture.store.with_view(|view| logout::evaluate(view, &realm, &inner_fixture.keys, &request)).unwrap().user, Some(ANNA));
+    assert_eq!(
+        inner_fixture
+            .store
+            .with_view(|view| logout::evaluate(view, &realm, &inner_fixture.keys, &request))
+            .unwrap()
+            .user,
+        Some(ANNA)
+    );
     assert_eq!(flow.outcome(&format!("{WEB_QUERY}&id_token_hint={hint}")), "consent");
     for (sub, next) in [(decode_claims(&hint)["sub"].clone(), "consent"), (json!(ANNA.to_string()), "login")] {
         assert_eq!(flow.outcome(&format!("{WEB_QUERY}&claims={}", json!({"id_token": {"sub": {"value": sub}}}))), next);

@@ -7,11 +7,11 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 
 use super::claims::AccessClaims;
-use super::decide::{IssueTokenError, TokenPermit, TokenSubject, DecisionInput, UserSubject, decide_with};
-use super::explain::{TokenExplanation, PreviewRequest, explain};
+use super::decide::{DecisionInput, IssueTokenError, TokenPermit, TokenSubject, UserSubject, decide_with};
+use super::evaluate::OPENID;
+use super::explain::{PreviewRequest, TokenExplanation, explain};
 use super::id_token::ResponseBinding;
 use super::jti::{GrantId, Jti};
-use super::evaluate::OPENID;
 use super::{id_token, issue, userinfo};
 use crate::access::{self, Caller, Permission};
 use crate::audience::Audience;
@@ -62,7 +62,8 @@ pub fn preview_tokens(
     };
     let Some(client) = client else { return Ok(Err(client::ClientNotFoundError)) };
     let grants = [GrantType::AuthorizationCode, GrantType::DeviceCode, GrantType::ClientCredentials];
-    let grant = grants.into_iter().find(|grant| client.row.allows_grant(*grant)).unwrap_or(GrantType::AuthorizationCode);
+    let grant =
+        grants.into_iter().find(|grant| client.row.allows_grant(*grant)).unwrap_or(GrantType::AuthorizationCode);
     let user = (grant != GrantType::ClientCredentials).then_some(session.user().key.1);
     let explanation = explain(read, realm, &PreviewRequest { client: &client, user, grant, scopes, expires_in: None })?;
     let mut preview =
@@ -95,7 +96,12 @@ pub fn preview_tokens(
 }
 
 /// Loads the client, if the caller owns it or may read all clients.
-fn load_visible_client(read: &impl Read, realm: &RealmId, id: &ClientId, caller: &Caller) -> Result<Option<StoredRecord<Clients>>, AbortError> {
+fn load_visible_client(
+    read: &impl Read,
+    realm: &RealmId,
+    id: &ClientId,
+    caller: &Caller,
+) -> Result<Option<StoredRecord<Clients>>, AbortError> {
     let owners = registration::list_owners(read, realm, id)?;
     let is_owner = caller.user_id().is_some_and(|user| owners.contains(&user));
     access::authorize(read, realm, caller, if is_owner { Permission::OwnClients } else { Permission::ReadClients })?;
@@ -203,7 +209,9 @@ mod tests {
         let (realm, session) = (fixture.realm(), start_session(&fixture, 1));
         let caller = Caller::session(&session, None, "r");
         let look = |id: Option<&ClientId>| {
-            fixture.store.with_view(|view| preview_tokens(view, &realm, id, None, (&session, &caller)).map(Result::unwrap))
+            fixture
+                .store
+                .with_view(|view| preview_tokens(view, &realm, id, None, (&session, &caller)).map(Result::unwrap))
         };
         assert!(look(Some(&id("robot"))).is_err());
         let example = look(None).unwrap();

@@ -10,13 +10,15 @@ use std::collections::BTreeMap;
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{AbortError, Key, ClusterLevel, Marker, Read, Revision, StoredRecord, Table, TableId, Timestamp, Tx, View};
+use raft_store_core::{
+    AbortError, ClusterLevel, Key, Marker, Read, Revision, StoredRecord, Table, TableId, Timestamp, Tx, View,
+};
 use serde_json::json;
 
-use super::revoked_grant::{RevokedGrant, RevokedGrants};
 use super::active::ConsentNotBefore;
 use super::pairwise;
 use super::revoked::{RevokedTokens, SKEW_SECONDS};
+use super::revoked_grant::{RevokedGrant, RevokedGrants};
 use crate::client::{AuthenticatedClient, ClientNotBefore, Clients};
 use crate::ids::{RealmId, UserId};
 use crate::keys::KeyCache;
@@ -192,10 +194,18 @@ pub fn build_revocation_page(
     if after.as_ref().is_some_and(|key| !is_valid_cursor_key(kind, key, &realm.key)) {
         return Ok(Err(RevocationListError::InvalidCursor));
     }
-    let expired = audit::revision_before(view, realm.key.as_str(), Timestamp(view.now().0.saturating_sub(RETENTION_MS)))?;
+    let expired =
+        audit::revision_before(view, realm.key.as_str(), Timestamp(view.now().0.saturating_sub(RETENTION_MS)))?;
     let (sector, entries) = (caller.record().pairwise_sector.as_str(), BTreeMap::new());
-    let mut builder =
-        PageBuilder { view, realm: &realm.key, sector, since: Revision(since).max(expired), after, remaining: RECORDS_PER_PAGE, entries };
+    let mut builder = PageBuilder {
+        view,
+        realm: &realm.key,
+        sector,
+        since: Revision(since).max(expired),
+        after,
+        remaining: RECORDS_PER_PAGE,
+        entries,
+    };
     if let Some(at) = view.marker::<RealmNotBefore>(&realm.key)? {
         builder.add("realm", at.0);
     }
@@ -205,7 +215,10 @@ pub fn build_revocation_page(
     let next = builder.after.map(|key| BASE64_URL_SAFE_NO_PAD.encode([vec![kind], key].concat()));
     let mut lost = Vec::new();
     for incarnation in 0..crate::restore::incarnation_of(view.revision()) {
-        let past = (view.level() >= PastIncarnations::SINCE).then(|| view.get::<PastIncarnations>(&incarnation)).transpose()?.flatten();
+        let past = (view.level() >= PastIncarnations::SINCE)
+            .then(|| view.get::<PastIncarnations>(&incarnation))
+            .transpose()?
+            .flatten();
         lost.extend(past.map(|past| crate::restore::lost_revision_range(incarnation, &past.row)));
     }
     let claims = json!({

@@ -3,13 +3,13 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 
+use super::active::{InactiveTokenReason, check_active};
 use super::claims::verify;
 use super::jti::Jti;
-use super::active::{InactiveTokenReason, check_active};
 use super::revoked::{RevokedToken, RevokedTokens, SKEW_SECONDS};
-use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::client::AuthenticatedClient;
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::keys::{KeyCache, TokenVerificationError};
 use crate::realm::{RealmNotBefore, Realms, Settings};
@@ -78,7 +78,12 @@ pub fn revoke(
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<RevokedTokens>((realm.key.clone(), token.claims.jti.clone()), row)?;
     let changes = json!({"client": token.client.as_str(), "sub": token.claims.sub, "exp": token.claims.exp});
-    WriteAccess::from_verified_secret(&realm.key, caller).record_event(tx, "token.revoke", &token.claims.jti, changes)?;
+    WriteAccess::from_verified_secret(&realm.key, caller).record_event(
+        tx,
+        "token.revoke",
+        &token.claims.jti,
+        changes,
+    )?;
     Ok(TxDecision::Commit(RevocationOutcome::Revoked))
 }
 

@@ -47,7 +47,12 @@ pub(crate) fn revoke_grant_tokens(tx: &mut Tx<'_>, realm: &RealmId, grant: Grant
 }
 
 /// Returns whether the grant's access tokens that were issued at this revision have been revoked.
-pub(super) fn is_revoked(read: &impl Read, realm: &RealmId, grant: GrantId, issued: Revision) -> Result<bool, AbortError> {
+pub(super) fn is_revoked(
+    read: &impl Read,
+    realm: &RealmId,
+    grant: GrantId,
+    issued: Revision,
+) -> Result<bool, AbortError> {
     let revoked = read.get::<RevokedGrants>(&(realm.clone(), grant))?;
     Ok(revoked.is_some_and(|revoked| issued < revoked.revision))
 }
@@ -60,7 +65,9 @@ mod tests {
     #[test]
     fn record_is_deleted_once_all_tokens_have_expired() {
         let (fixture, grant) = (TestRealm::new(), GrantId([7; 16]));
-        let revoked = |fixture: &TestRealm, revision| fixture.store.with_view(|view| is_revoked(view, &vo(), grant, revision)).unwrap();
+        let revoked = |fixture: &TestRealm, revision| {
+            fixture.store.with_view(|view| is_revoked(view, &vo(), grant, revision)).unwrap()
+        };
         let before = fixture.store.with_view(|view| Ok(view.revision())).unwrap();
         fixture.commit(|tx| revoke_grant_tokens(tx, &vo(), grant).unwrap());
         let after = fixture.store.with_view(|view| Ok(view.revision())).unwrap();

@@ -7,8 +7,8 @@ use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
 use super::claims::AccessClaims;
-use super::user_claims::{TokenUser, REALM_ACCESS, RESOURCE_ACCESS, ROLES, ROLES_OF};
 use super::profile::JwtProfile;
+use super::user_claims::{REALM_ACCESS, RESOURCE_ACCESS, ROLES, ROLES_OF, TokenUser};
 use crate::access;
 use crate::app_role::{CatalogueCache, EffectiveAppRole};
 use crate::client::Clients;
@@ -54,7 +54,10 @@ impl TokenRoles {
     /// until the last of them expires.
     pub(super) fn seconds_left(&self, now: Timestamp) -> u32 {
         let expiry = |held: &EffectiveAppRole| if held.ends_ms == 0 { u64::MAX } else { held.ends_ms };
-        let expiries = self.0.chunk_by(|one, other| one.role == other.role).filter_map(|assignments| assignments.iter().map(expiry).max());
+        let expiries = self
+            .0
+            .chunk_by(|one, other| one.role == other.role)
+            .filter_map(|assignments| assignments.iter().map(expiry).max());
         let remaining = Timestamp(expiries.min().unwrap_or(u64::MAX)).seconds().saturating_sub(now.seconds());
         u32::try_from(remaining).unwrap_or(u32::MAX).max(1)
     }
@@ -106,8 +109,8 @@ pub(super) fn current_role_claims(
     if matches!(applications.as_slice(), [one] if *one == claims.iss || *one == super::WLCG_ANY_AUDIENCE) {
         applications = vec![&claims.client_id];
     }
-    let mut now =
-        TokenRoles::load(read, client, (token_user, profile), applications.iter().copied())?.to_claims(profile, &applications);
+    let mut now = TokenRoles::load(read, client, (token_user, profile), applications.iter().copied())?
+        .to_claims(profile, &applications);
     retain_common(&mut now, &claims.rest);
     Ok(now)
 }

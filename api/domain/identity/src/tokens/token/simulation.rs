@@ -7,7 +7,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, View};
 use super::evaluate::{ScopeGrantReason, ScopeVerdict, evaluate_for_user, load_roles};
 use super::user_claims::TokenUser;
 use crate::client;
-use crate::policy::{self, ScopePolicyDecision, ScopePolicyDraft, ApplicablePolicies, ScopePolicies};
+use crate::policy::{self, ApplicablePolicies, ScopePolicies, ScopePolicyDecision, ScopePolicyDraft};
 use crate::realm::Realms;
 use crate::realm_scope;
 use crate::scope::{Scope, ScopeList};
@@ -40,7 +40,8 @@ fn evaluate_policies(
     (token_user, policies): (&TokenUser, &[StoredRecord<ScopePolicies>]),
     scopes: &ScopeList,
 ) -> Result<Vec<(Scope, ScopePolicyDecision)>, AbortError> {
-    let (policies, roles) = (ApplicablePolicies::for_user(policies, token_user.facts())?, load_roles(read, realm, token_user, scopes)?);
+    let (policies, roles) =
+        (ApplicablePolicies::for_user(policies, token_user.facts())?, load_roles(read, realm, token_user, scopes)?);
     let decision = |scope: &Scope| match evaluate_for_user(&policies, token_user, &roles, scope) {
         ScopeVerdict::Granted(ScopeGrantReason::Policy(decision)) => Some((scope.clone(), decision)),
         _ => None,
@@ -83,13 +84,21 @@ impl ScopePolicySimulation {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn simulate(&self, read: &impl Read, realm: &StoredRecord<Realms>, user: StoredRecord<Users>) -> Result<[Vec<Scope>; 2], AbortError> {
+    pub fn simulate(
+        &self,
+        read: &impl Read,
+        realm: &StoredRecord<Realms>,
+        user: StoredRecord<Users>,
+    ) -> Result<[Vec<Scope>; 2], AbortError> {
         let token_user = TokenUser::load(read, realm, user)?;
         if !self.draft.applies_to(token_user.facts())? {
             return Ok([Vec::new(), Vec::new()]);
         }
         let granted_under = |policies| -> Result<Vec<Scope>, AbortError> {
-            Ok(evaluate_policies(read, realm, (&token_user, policies), &self.scopes)?.into_iter().map(|(scope, _)| scope).collect())
+            Ok(evaluate_policies(read, realm, (&token_user, policies), &self.scopes)?
+                .into_iter()
+                .map(|(scope, _)| scope)
+                .collect())
         };
         let (before, after) = (granted_under(&self.draft.before)?, granted_under(&self.draft.after)?);
         let difference =

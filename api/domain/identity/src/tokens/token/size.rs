@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::decide::{TokenSubject, DecisionInput, UserSubject, decide_with};
+use super::decide::{DecisionInput, TokenSubject, UserSubject, decide_with};
 use super::explain::{PreviewRequest, preview_scopes};
 use super::issue;
 use super::jti::{GrantId, Jti};

@@ -4,7 +4,8 @@ use raft_store_core::Revision;
 use serde_json::Value;
 
 use super::{
-    IssueTokenRequest, TokenExplanation, GrantId, IdTokenRequest, IssueTokenError, TokenPermit, PreviewRequest, TokenSubject, UserSubject, UserinfoDenial,
+    GrantId, IdTokenRequest, IssueTokenError, IssueTokenRequest, PreviewRequest, TokenExplanation, TokenPermit,
+    TokenSubject, UserSubject, UserinfoDenial,
 };
 use crate::audience::Audience;
 use crate::client::{self, ClientPatch, GrantType};
@@ -74,7 +75,12 @@ impl TokenFixture {
     pub(crate) fn add_user(&self, n: u8, name: &str) {
         let fields = UserPatch {
             user_name: Some(name.into()),
-            name: Some(NameParts { given: "Alice".into(), family: "Ayer".into(), middle: "B.".into(), ..NameParts::default() }),
+            name: Some(NameParts {
+                given: "Alice".into(),
+                family: "Ayer".into(),
+                middle: "B.".into(),
+                ..NameParts::default()
+            }),
             emails: Some(vec![Email {
                 value: format!("{name}@example.org"),
                 primary: true,

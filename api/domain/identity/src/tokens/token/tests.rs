@@ -37,7 +37,8 @@ fn only_requested_and_held_scopes_are_issued() {
     let scope = |requested| fixture.prepare_token(&robot, requested, &[], None).map(|token| token.scopes.to_string());
     assert_eq!(scope(None).unwrap(), "openid storage.read:/ wlcg.groups");
     assert_eq!(scope(Some("storage.read:/a iam:admin.read")).unwrap(), "storage.read:/a iam:admin.read");
-    for requested in ["email", "storage.modify:/", "storage.read:/../a", "storage.read", "iam:admin.write", "wlcg.groups:x"]
+    for requested in
+        ["email", "storage.modify:/", "storage.read:/../a", "storage.read", "iam:admin.write", "wlcg.groups:x"]
     {
         assert!(matches!(scope(Some(requested)), Err(IssueTokenError::Scope(_))), "{requested}");
     }
@@ -189,7 +190,9 @@ fn revoked_token_is_inactive_and_remembered_until_it_expires() {
     let swept = |fixture: &TestRealm| {
         let (now, snapshot) = (fixture.store.with_view(|view| Ok(view.now())).unwrap(), fixture.store.kv().snapshot());
         let attempt = raft_store_core::AttemptId([0; 16]);
-        sweep::build_next_entry(&snapshot, &tables, 1, now, attempt, now.plus_ms(1_000)).unwrap().map(|entry| entry.mutations.len())
+        sweep::build_next_entry(&snapshot, &tables, 1, now, attempt, now.plus_ms(1_000))
+            .unwrap()
+            .map(|entry| entry.mutations.len())
     };
     fixture.advance_seconds(3_600 + revoked::SKEW_SECONDS - 1);
     assert_eq!(swept(&fixture), None);
@@ -232,7 +235,8 @@ fn token_issued_from_a_state_before_reactivation_is_inactive() {
         let jti = Jti { revision: raft_store_core::Revision(revision), ..prepared.jti };
         let mut claims = claims(&prepared);
         claims["jti"] = jti.to_string().into();
-        let signer = fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
+        let signer =
+            fixture.store.with_view(|view| fixture.keys.signer(view, &vo(), SigningAlg::Es256)).unwrap().unwrap();
         signer.sign_jwt(claims.to_string().as_bytes()).unwrap()
     };
     assert!(!fixture.is_active(&at(enabled.0 - 1)));
@@ -335,9 +339,18 @@ fn signed_claims_of_the_wrong_type_are_rejected() {
         changed[claim] = value;
         sign(&changed)
     };
-    assert_eq!(verification_error(&fixture, &with("iss", json!("https://vo.example.org"))), TokenVerificationError::Issuer);
-    assert_eq!(verification_error(&fixture, &with("iss", json!(["https://vo.example.org/"]))), TokenVerificationError::Malformed);
-    assert_eq!(verification_error(&fixture, &with("jti", json!("7a2c6ff6-7d54-4a4b-9b1f-0e1c9b1a2d3e"))), TokenVerificationError::Jti);
+    assert_eq!(
+        verification_error(&fixture, &with("iss", json!("https://vo.example.org"))),
+        TokenVerificationError::Issuer
+    );
+    assert_eq!(
+        verification_error(&fixture, &with("iss", json!(["https://vo.example.org/"]))),
+        TokenVerificationError::Malformed
+    );
+    assert_eq!(
+        verification_error(&fixture, &with("jti", json!("7a2c6ff6-7d54-4a4b-9b1f-0e1c9b1a2d3e"))),
+        TokenVerificationError::Jti
+    );
     assert!(!fixture.is_active(&with("nbf", json!(1_700_000_001))));
     assert!(!fixture.is_active(&with("nbf", json!("0"))));
     assert!(!fixture.is_active(&with("client_id", json!("stranger"))));

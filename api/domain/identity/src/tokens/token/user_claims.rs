@@ -12,10 +12,10 @@ use super::pairwise;
 use super::profile::JwtProfile;
 use crate::group;
 use crate::ids::{GroupId, UserId};
-use crate::policy::{self, UserFacts, ApplicablePolicies};
+use crate::policy::{self, ApplicablePolicies, UserFacts};
 use crate::realm::Realms;
 use crate::scope::{ScopeList, parse_single_claim};
-use crate::user::{PostalAddress, NameParts, User, Users};
+use crate::user::{NameParts, PostalAddress, User, Users};
 
 /// The claims of access tokens, ID tokens and introspection that depend on the user's current data, apart from those of
 /// [`affiliation`].
@@ -99,7 +99,11 @@ pub(super) struct TokenUser {
 
 impl TokenUser {
     /// Loads a user's groups.
-    pub(super) fn load(read: &impl Read, realm: &StoredRecord<Realms>, user: StoredRecord<Users>) -> Result<Self, AbortError> {
+    pub(super) fn load(
+        read: &impl Read,
+        realm: &StoredRecord<Realms>,
+        user: StoredRecord<Users>,
+    ) -> Result<Self, AbortError> {
         let id = user.key.1;
         let mut token_user = Self {
             id,
@@ -130,7 +134,12 @@ impl TokenUser {
     }
 
     /// Gives the user their pairwise subject in a sector, or their real ID if `sector` is empty.
-    pub(super) fn in_sector(self, read: &impl Read, realm: &StoredRecord<Realms>, sector: &str) -> Result<Self, AbortError> {
+    pub(super) fn in_sector(
+        self,
+        read: &impl Read,
+        realm: &StoredRecord<Realms>,
+        sector: &str,
+    ) -> Result<Self, AbortError> {
         Ok(Self { subject: pairwise::to_subject(read, &realm.key, sector, self.id)?, ..self })
     }
 
@@ -173,7 +182,11 @@ impl TokenUser {
         &self.groups
     }
 
-    pub(super) fn load_policies(&self, read: &impl Read, realm: &StoredRecord<Realms>) -> Result<ApplicablePolicies, AbortError> {
+    pub(super) fn load_policies(
+        &self,
+        read: &impl Read,
+        realm: &StoredRecord<Realms>,
+    ) -> Result<ApplicablePolicies, AbortError> {
         ApplicablePolicies::for_user(&policy::list(read, &realm.key)?, self.facts())
     }
 
@@ -287,7 +300,9 @@ impl TokenUser {
     pub(super) fn token_group_names(&self, scopes: &ScopeList, profile: JwtProfile) -> Vec<String> {
         match profile {
             JwtProfile::Wlcg => groups::select(scopes, &self.groups),
-            JwtProfile::Aarc if affiliation::has_entitlement_scope(scopes) => self.affiliation.format_entitlements(&self.groups),
+            JwtProfile::Aarc if affiliation::has_entitlement_scope(scopes) => {
+                self.affiliation.format_entitlements(&self.groups)
+            }
             JwtProfile::Aarc | JwtProfile::Iam => Vec::new(),
             JwtProfile::Kc => self.groups.iter().map(|group| group.full_name.clone()).collect(),
         }

@@ -7,12 +7,12 @@ use serde_json::{Value, json};
 
 use super::testing::{TokenFixture, gid, scope_list, uid};
 use super::*;
+use crate::access_blocker::{AccessBlocker, UserBlockedError};
 use crate::client::{self, ClientPatch, GrantType};
 use crate::grant;
 use crate::group::{self, NewGroup};
 use crate::ids::GroupId;
 use crate::keys::TokenVerificationError;
-use crate::access_blocker::{AccessBlocker, UserBlockedError};
 use crate::policy::{MatchingPolicy, PolicyRule, UserSelector};
 use crate::realm::{NewRealm, Settings};
 use crate::refresh;
@@ -276,7 +276,10 @@ fn privileged_scopes_last_only_while_the_user_is_an_administrator() {
     role(1, true);
     role(2, true);
     assert_eq!(fixture.permit(requested).scopes().to_string(), requested);
-    assert_eq!(fixture.explain("app", 1, "").outcome.unwrap().to_string(), ALL.replace(" scim:read iam:admin.read", ""));
+    assert_eq!(
+        fixture.explain("app", 1, "").outcome.unwrap().to_string(),
+        ALL.replace(" scim:read iam:admin.read", "")
+    );
     let text = fixture.issue_access_token(requested);
     let present = |fixture: &TokenFixture| {
         let realm = fixture.realm();
@@ -351,7 +354,8 @@ fn id_token_has_the_user_auth_time_and_methods() {
 #[test]
 fn at_hash_is_the_left_half_of_the_tokens_hash() {
     let fixture = TokenFixture::with_default_realm(ALL);
-    let request = IdTokenRequest { nonce: None, auth_time: false, access_token: "jHkWEdUXMU1BwAsC4vtUsZwnNvTIxEl0z9K3vx5KF0Y" };
+    let request =
+        IdTokenRequest { nonce: None, auth_time: false, access_token: "jHkWEdUXMU1BwAsC4vtUsZwnNvTIxEl0z9K3vx5KF0Y" };
     let token = issue_id_token(&fixture.permit("openid"), &request, &fixture.id_token_signer(), [1; 16]).unwrap();
     assert_eq!(decode_claims(&token)["at_hash"], "77QmUPtjPfzWtF2AnpK9RQ");
 }
@@ -360,10 +364,13 @@ fn at_hash_is_the_left_half_of_the_tokens_hash() {
 fn id_token_and_access_token_are_not_interchangeable() {
     for fixture in [TokenFixture::with_default_realm(ALL), wlcg_fixture(), fixture_with_authn_info(JwtProfile::Iam)] {
         let permit = fixture.permit("openid profile email wlcg.groups");
-        let (id_token, access) = (fixture.issue_id_token(&permit, Some("n"), true), fixture.issue_access_token("openid profile"));
+        let (id_token, access) =
+            (fixture.issue_id_token(&permit, Some("n"), true), fixture.issue_access_token("openid profile"));
         let realm = fixture.realm();
-        let as_access = |text: &str| fixture.store.with_view(|view| verify(view, &realm, &fixture.keys, text)).unwrap().err();
-        let as_hint = |text: &str| fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, text)).unwrap();
+        let as_access =
+            |text: &str| fixture.store.with_view(|view| verify(view, &realm, &fixture.keys, text)).unwrap().err();
+        let as_hint =
+            |text: &str| fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, text)).unwrap();
         assert_eq!(as_access(&id_token), Some(TokenVerificationError::Malformed));
         assert_eq!(fixture.introspect("storage", &id_token), json!({"active": false}));
         assert_eq!(as_hint(&access), Err(TokenVerificationError::Malformed));
@@ -459,7 +466,8 @@ fn user_with_the_maximum_number_of_groups_can_sign_in() {
     let token = fixture.issue_id_token(&fixture.permit("openid profile"), None, false);
     assert!(token.len() > crate::keys::MAX_TOKEN_BYTES);
     assert_eq!(decode_claims(&token)["groups"].as_array().unwrap().len(), group::MAX_MEMBERSHIPS);
-    let hinted = fixture.store.with_view(|view| verify_id_token(view, &fixture.realm(), &fixture.keys, &token)).unwrap();
+    let hinted =
+        fixture.store.with_view(|view| verify_id_token(view, &fixture.realm(), &fixture.keys, &token)).unwrap();
     assert_eq!(hinted.unwrap().user, uid(1), "and sign out");
 }
 
@@ -485,7 +493,8 @@ fn assurance_is_released_by_scope() {
 #[test]
 fn each_profile_has_its_own_groups_claim() {
     let for_profile = |profile: JwtProfile, scopes: &str| {
-        let fixture = TokenFixture::new(&realm_with(Settings { default_profile: profile, ..Settings::default() }), scopes);
+        let fixture =
+            TokenFixture::new(&realm_with(Settings { default_profile: profile, ..Settings::default() }), scopes);
         let token = fixture.issue_access_token(scopes);
         let released = [fixture.introspect("storage", &token), fixture.userinfo(&token).unwrap()];
         fixture.leave(1, 2);
@@ -509,7 +518,9 @@ fn each_profile_has_its_own_groups_claim() {
 fn path_parameters_do_not_bypass_a_denial() {
     for matching in [MatchingPolicy::Path, MatchingPolicy::Equal, MatchingPolicy::Regexp] {
         let fixture = TokenFixture::with_default_realm(ALL);
-        fixture.add_policy(PolicyRule::Deny, matching, UserSelector::Account(uid(1)), Some(&["storage.read:/a/secret"])).unwrap();
+        fixture
+            .add_policy(PolicyRule::Deny, matching, UserSelector::Account(uid(1)), Some(&["storage.read:/a/secret"]))
+            .unwrap();
         let permit = fixture.permit("storage.read:/a/secret;x storage.read:/a;x/secret storage.read:/a/open;x");
         assert_eq!(permit.scopes().to_string(), "storage.read:/a/open;x", "{matching:?}");
     }
@@ -523,7 +534,8 @@ fn an_unverified_email_address_is_marked_wherever_it_appears() {
     let realm = fixture.realm();
     fixture.transact(|tx| user::update(tx, &realm, uid(1), &patch, None, Provenance::Administrator, &root())).unwrap();
     let permit = fixture.permit("openid email");
-    let (id_token, access_token) = (fixture.issue_id_token(&permit, None, false), fixture.issue_access_token("openid email"));
+    let (id_token, access_token) =
+        (fixture.issue_id_token(&permit, None, false), fixture.issue_access_token("openid email"));
     for claims in [
         crate::authorize::testing::decode_claims(&id_token),
         fixture.userinfo(&access_token).unwrap(),

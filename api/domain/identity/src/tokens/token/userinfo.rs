@@ -3,13 +3,13 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 
-use super::claims::{AccessClaims, AUTHENTICATION_CLAIMS, VerifiedToken};
-use super::groups::retain_current;
-use super::evaluate::{OPENID, current_user_scopes};
 use super::active::{InactiveTokenReason, check_active};
-use super::user_claims::{TokenUser, WLCG_GROUPS};
+use super::claims::{AUTHENTICATION_CLAIMS, AccessClaims, VerifiedToken};
+use super::evaluate::{OPENID, current_user_scopes};
+use super::groups::retain_current;
 use super::profile::JwtProfile;
 use super::roles::TokenRoles;
+use super::user_claims::{TokenUser, WLCG_GROUPS};
 use crate::access;
 use crate::grant::ActiveUserGrant;
 use crate::keys::{IdTokenSigner, KeyCache, KeyUnavailableError, SignError};
@@ -90,7 +90,8 @@ pub fn build_userinfo(
     let (profile, client_ids) = (JwtProfile::from_claims(&token.claims), [active.client.key.1.as_str()]);
     let roles = TokenRoles::load(read, &active.client, (&token_user, profile), client_ids)?;
     if !roles.is_empty()
-        && (Amr::is_multi_factor(&token.authentication().1) || !access::roles_require_second_factor(read, realm, token_user.id())?)
+        && (Amr::is_multi_factor(&token.authentication().1)
+            || !access::roles_require_second_factor(read, realm, token_user.id())?)
     {
         out.extend(roles.to_claims(profile, &client_ids));
     }

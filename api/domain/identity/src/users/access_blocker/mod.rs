@@ -79,10 +79,19 @@ impl AccessBlocker {
             // Existing access continues at the authentication level it started with, and so does access by certificate
             // without a browser.
             Self::FactorNotShown | Self::FactorMissing => {
-                matches!(method, AccessMethod::Password | AccessMethod::Certificate | AccessMethod::Provider | AccessMethod::PasswordGrant)
+                matches!(
+                    method,
+                    AccessMethod::Password
+                        | AccessMethod::Certificate
+                        | AccessMethod::Provider
+                        | AccessMethod::PasswordGrant
+                )
             }
             // Users are asked when they sign in. None of their jobs has to wait for that.
-            Self::ProfileIncomplete => matches!(method, AccessMethod::Password | AccessMethod::Certificate | AccessMethod::Passkey | AccessMethod::Provider),
+            Self::ProfileIncomplete => matches!(
+                method,
+                AccessMethod::Password | AccessMethod::Certificate | AccessMethod::Passkey | AccessMethod::Provider
+            ),
             // Existing access continues so that the user can sign, but nothing new is issued.
             Self::RulesUnsigned => match method {
                 AccessMethod::Password
@@ -97,14 +106,23 @@ impl AccessBlocker {
                 | AccessMethod::TokenExchange
                 | AccessMethod::VomsProxy
                 | AccessMethod::VoMembers => true,
-                AccessMethod::PendingSignIn | AccessMethod::OneTimeLink | AccessMethod::PasswordChange | AccessMethod::Session | AccessMethod::AccessToken => false,
+                AccessMethod::PendingSignIn
+                | AccessMethod::OneTimeLink
+                | AccessMethod::PasswordChange
+                | AccessMethod::Session
+                | AccessMethod::AccessToken => false,
             },
         }
     }
 
     /// Returns whether this blocker currently applies to the user. `realm` is the user's realm, if the caller has
     /// already read it.
-    fn is_present(self, read: &impl Read, realm: Option<&Realm>, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+    fn is_present(
+        self,
+        read: &impl Read,
+        realm: Option<&Realm>,
+        user: &StoredRecord<Users>,
+    ) -> Result<bool, AbortError> {
         Ok(match self {
             Self::Suspended => user.row.status != UserStatus::Active.to_stored(),
             Self::Ended => user::has_expired(&user.row, read.now()) && !expiry::is_in_grace_period(read, user)?,
@@ -151,7 +169,11 @@ impl fmt::Display for AccessBlocker {
 ///
 /// # Errors
 /// When storage fails.
-pub fn find(read: &impl Read, user: &StoredRecord<Users>, method: AccessMethod) -> Result<Option<AccessBlocker>, AbortError> {
+pub fn find(
+    read: &impl Read,
+    user: &StoredRecord<Users>,
+    method: AccessMethod,
+) -> Result<Option<AccessBlocker>, AbortError> {
     find_first(read, None, user, |blocker| blocker.blocks(method))
 }
 
@@ -160,8 +182,14 @@ pub fn find(read: &impl Read, user: &StoredRecord<Users>, method: AccessMethod) 
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_after_proof(read: &impl Read, user: &StoredRecord<Users>, proofs: &[Amr]) -> Result<Option<AccessBlocker>, AbortError> {
-    let method = AccessMethod::from_amr(*proofs.first().ok_or_else(|| AbortError::corrupt("sign-in without an authentication method"))?);
+pub fn find_after_proof(
+    read: &impl Read,
+    user: &StoredRecord<Users>,
+    proofs: &[Amr],
+) -> Result<Option<AccessBlocker>, AbortError> {
+    let method = AccessMethod::from_amr(
+        *proofs.first().ok_or_else(|| AbortError::corrupt("sign-in without an authentication method"))?,
+    );
     // An identity provider may have verified a second factor for a user who has none here.
     let by_provider = method == AccessMethod::Provider && proofs.contains(&Amr::UserVerified);
     let is_met = |blocker| match blocker {

@@ -7,15 +7,19 @@ use raft_store_core::Read as _;
 use super::*;
 use crate::access::Caller;
 use crate::audience::Audience;
+use crate::aup::{self, AupPatch, SignatureRenewal};
 use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY};
 use crate::client::{ClientPatch, GrantType};
 use crate::device::testing::DeviceFixture;
 use crate::direct::{
-    DirectGrantRequest, PresentedCertificate, PresentedPassword, begin_password_attempt, redeem_certificate, redeem_password,
+    DirectGrantRequest, PresentedCertificate, PresentedPassword, begin_password_attempt, redeem_certificate,
+    redeem_password,
 };
-use crate::exchange::policy::{self, ExchangePolicyFields, ClientSelector};
+use crate::exchange::policy::{self, ClientSelector, ExchangePolicyFields};
 use crate::exchange::{self, PresentedExchange};
-use crate::factor::testing::{sign_challenge, new_authenticator, fresh_challenge, enrol_app, require_mfa, sign_in, try_add_passkey};
+use crate::factor::testing::{
+    enrol_app, fresh_challenge, new_authenticator, require_mfa, sign_challenge, sign_in, try_add_passkey,
+};
 use crate::golden::compare;
 use crate::group::{self, NewGroup};
 use crate::ids::{GroupId, VoName};
@@ -25,10 +29,9 @@ use crate::password::Passwords;
 use crate::pending;
 use crate::policy::PolicyRule;
 use crate::realm::{self, RealmPatch, SettingsPatch};
-use crate::aup::{self, SignatureRenewal, AupPatch};
 use crate::session::{Amr, SessionParams};
-use crate::signin::testing::{HOME_IP, complete_attempt, caller_from, correct_password_hash, begin_attempt};
-use crate::signin::{NewSession, SignInProgress, PasswordProof, change_password, with_certificate};
+use crate::signin::testing::{HOME_IP, begin_attempt, caller_from, complete_attempt, correct_password_hash};
+use crate::signin::{NewSession, PasswordProof, SignInProgress, change_password, with_certificate};
 use crate::testing::{TestRealm, root, vo};
 use crate::token::GrantId;
 use crate::user::{self, CertificateIdentity, NewCertificate, Provenance, User};
@@ -56,8 +59,13 @@ impl Fixture {
             fixture.flow().patch_client(client, &ClientPatch { grant_types, ..ClientPatch::default() });
         }
         let (rule, description) = (PolicyRule::Permit, String::new());
-        let any =
-            ExchangePolicyFields { description, rule, origin: ClientSelector::Any, destination: ClientSelector::Any, scopes: Vec::new() };
+        let any = ExchangePolicyFields {
+            description,
+            rule,
+            origin: ClientSelector::Any,
+            destination: ClientSelector::Any,
+            scopes: Vec::new(),
+        };
         world.transact(|tx| policy::create(tx, &vo(), &any, &root())).unwrap();
         let new = NewCertificate { identity: fixture.certificate.clone(), label: String::new(), primary: false };
         let by = Provenance::Administrator;
@@ -93,11 +101,14 @@ impl Fixture {
             AccessBlocker::Suspended => update_user(&|row| row.status = UserStatus::Suspended.to_stored()),
             AccessBlocker::Ended => update_user(&|row| row.end_time_ms = 1),
             AccessBlocker::Unconfirmed => update_user(&|row| {
-                row.managed = Some(Box::new(user::SourceLink { manager: "gone".into(), ..user::SourceLink::default() }));
+                row.managed =
+                    Some(Box::new(user::SourceLink { manager: "gone".into(), ..user::SourceLink::default() }));
             }),
             AccessBlocker::TemporaryPassword => self.world().commit(|tx| {
                 let row = tx.get::<Passwords>(&at).unwrap().unwrap().row;
-                tx.put::<Passwords>(at.clone(), crate::password::PasswordRecord { temporary: true, ..row }).unwrap().unwrap();
+                tx.put::<Passwords>(at.clone(), crate::password::PasswordRecord { temporary: true, ..row })
+                    .unwrap()
+                    .unwrap();
             }),
             AccessBlocker::FactorNotShown => drop(enrol_app(self.world(), ANNA, Some(&self.flow().session.get()))),
             AccessBlocker::FactorMissing => require_mfa(self.world(), "everybody", "").unwrap(),
@@ -174,7 +185,9 @@ impl Fixture {
                     ..pending::PendingSignIn::default()
                 };
                 fixture.commit(|tx| pending::create(tx, &vo(), token, row.clone()).unwrap());
-                Box::new(move || fixture.store.with_view(|view| pending::validate(view, &vo(), &token)).unwrap().is_ok())
+                Box::new(move || {
+                    fixture.store.with_view(|view| pending::validate(view, &vo(), &token)).unwrap().is_ok()
+                })
             }
             AccessMethod::OneTimeLink => {
                 let (token, kind) = (TokenHash::digest(b"link"), LinkKind::SetPassword);
@@ -192,17 +205,22 @@ impl Fixture {
             }
             AccessMethod::PasswordGrant => Box::new(move || {
                 let (realm, client) = (fixture.realm(), flow.authenticate_client("web"));
-                let attempt = fixture.transact(|tx| begin_password_attempt(tx, &realm, &client, "anna", &caller_from(HOME_IP))).unwrap();
+                let attempt = fixture
+                    .transact(|tx| begin_password_attempt(tx, &realm, &client, "anna", &caller_from(HOME_IP)))
+                    .unwrap();
                 let presented = PresentedPassword { attempt: &attempt, proof: &VERIFIED_PROOF, request };
                 fixture.transact(|tx| redeem_password(tx, &realm, &client, &presented)).is_ok()
             }),
             AccessMethod::CertificateGrant => Box::new(move || {
                 let (realm, client) = (fixture.realm(), flow.authenticate_client("web"));
                 let ends = fixture.store.with_view(|view| Ok(view.now())).unwrap().plus_ms(600_000);
-                let presented = PresentedCertificate { certificate: &self.certificate, expires_at: ends, fqans: None, request };
+                let presented =
+                    PresentedCertificate { certificate: &self.certificate, expires_at: ends, fqans: None, request };
                 fixture.transact(|tx| redeem_certificate(tx, &realm, &client, &presented)).is_ok()
             }),
-            AccessMethod::Session => Box::new(|| fixture.store.with_view(|view| Ok(flow.load_session(view))).unwrap().is_some()),
+            AccessMethod::Session => {
+                Box::new(|| fixture.store.with_view(|view| Ok(flow.load_session(view))).unwrap().is_some())
+            }
             AccessMethod::AuthorizationCode => {
                 let code = flow.issue_code(WEB_QUERY);
                 Box::new(move || flow.redeem(&code).is_ok())

@@ -6,7 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use raft_store_core::{AbortError, Read, StoredRecord, Table};
 
 use super::name::RoleName;
-use super::record::{RoleAssignments, AssignmentsOfGroups, AssignmentsOfHolder, RoleCatalogue, RoleDefinition, RoleCatalogues};
+use super::record::{
+    AssignmentsOfGroups, AssignmentsOfHolder, RoleAssignments, RoleCatalogue, RoleCatalogues, RoleDefinition,
+};
 use crate::group;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::RoleHolder;
@@ -57,7 +59,11 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
     }
 
     /// Returns the role that was defined at this revision, or `None` if it has since been deleted.
-    pub fn find_live_role(&mut self, role: &RoleName, role_revision: u64) -> Result<Option<&RoleDefinition>, AbortError> {
+    pub fn find_live_role(
+        &mut self,
+        role: &RoleName,
+        role_revision: u64,
+    ) -> Result<Option<&RoleDefinition>, AbortError> {
         Ok(self.find_role(role)?.filter(|definition| definition.created_revision == role_revision))
     }
 
@@ -76,7 +82,10 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
             }
             if let Some(definition) = self.find_live_role(&role, role_revision)? {
                 pending.extend(
-                    definition.includes.iter().filter_map(|(name, role_revision)| Some((RoleName::parse(name).ok()?, *role_revision))),
+                    definition
+                        .includes
+                        .iter()
+                        .filter_map(|(name, role_revision)| Some((RoleName::parse(name).ok()?, *role_revision))),
                 );
                 found.insert(role);
             }
@@ -86,12 +95,17 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
     }
 
     /// Returns the roles that a user currently has in the applications that `is_requested` accepts, sorted by name.
-    pub fn effective_roles(&mut self, user: UserId, is_requested: &dyn Fn(&str) -> bool) -> Result<Vec<EffectiveAppRole>, AbortError> {
+    pub fn effective_roles(
+        &mut self,
+        user: UserId,
+        is_requested: &dyn Fn(&str) -> bool,
+    ) -> Result<Vec<EffectiveAppRole>, AbortError> {
         let (read, realm) = (self.read, self.realm);
         let mut holders = vec![(RoleHolder::User(user), None, 0)];
         if has_group_assignments(read, realm)? {
             let groups = group::effective_groups(read, realm, user)?;
-            holders.extend(groups.into_iter().map(|group| (RoleHolder::Group(group.id), Some(group.id), group.ends_ms)));
+            holders
+                .extend(groups.into_iter().map(|group| (RoleHolder::Group(group.id), Some(group.id), group.ends_ms)));
         }
         let mut held = Vec::new();
         for (holder, via_group, member_until) in holders {
@@ -101,7 +115,12 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
                 }
                 let ends_ms = [row.ends_ms, member_until].into_iter().filter(|end| *end != 0).min().unwrap_or_default();
                 for role in self.expand(&assigned, row.born, is_requested)? {
-                    held.push(EffectiveAppRole { included_by: (role != assigned).then(|| assigned.clone()), role, via_group, ends_ms });
+                    held.push(EffectiveAppRole {
+                        included_by: (role != assigned).then(|| assigned.clone()),
+                        role,
+                        via_group,
+                        ends_ms,
+                    });
                 }
             }
         }
@@ -120,7 +139,11 @@ fn has_group_assignments(read: &impl Read, realm: &RealmId) -> Result<bool, Abor
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_assignments(read: &impl Read, realm: &RealmId, holder: RoleHolder) -> Result<Vec<StoredRecord<RoleAssignments>>, AbortError> {
+pub fn list_assignments(
+    read: &impl Read,
+    realm: &RealmId,
+    holder: RoleHolder,
+) -> Result<Vec<StoredRecord<RoleAssignments>>, AbortError> {
     if read.level() < RoleAssignments::SINCE {
         Ok(Vec::new())
     } else {
@@ -132,11 +155,16 @@ pub fn list_assignments(read: &impl Read, realm: &RealmId, holder: RoleHolder) -
 ///
 /// # Errors
 /// When storage fails.
-pub fn assigned_to_groups(read: &impl Read, realm: &RealmId, groups: &[GroupId]) -> Result<BTreeSet<RoleName>, AbortError> {
+pub fn assigned_to_groups(
+    read: &impl Read,
+    realm: &RealmId,
+    groups: &[GroupId],
+) -> Result<BTreeSet<RoleName>, AbortError> {
     let (mut catalogues, mut roles) = (CatalogueCache::new(read, realm), BTreeSet::new());
     if has_group_assignments(read, realm)? {
         for group in groups {
-            for StoredRecord { key: (_, _, role), row, .. } in list_assignments(read, realm, RoleHolder::Group(*group))? {
+            for StoredRecord { key: (_, _, role), row, .. } in list_assignments(read, realm, RoleHolder::Group(*group))?
+            {
                 if catalogues.find_live_role(&role, row.born)?.is_some() {
                     roles.insert(role);
                 }

@@ -9,10 +9,10 @@ pub(crate) mod effective;
 mod name;
 mod record;
 
-pub(crate) use cleanup::{purge_group, purge};
+pub(crate) use cleanup::{purge, purge_group};
 pub use effective::{CatalogueCache, EffectiveAppRole};
 pub use name::{InvalidRoleNameError, RoleName};
 pub use record::{
-    RoleAssignment, AssignmentKey, RoleAssignments, AssignmentsOfGroups, AssignmentsOfHolder, RoleCatalogue, RoleDefinition, RoleProposal,
-    RoleProposals, RoleCatalogues,
+    AssignmentKey, AssignmentsOfGroups, AssignmentsOfHolder, RoleAssignment, RoleAssignments, RoleCatalogue,
+    RoleCatalogues, RoleDefinition, RoleProposal, RoleProposals,
 };

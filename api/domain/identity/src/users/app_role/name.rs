@@ -5,7 +5,7 @@ use std::fmt;
 use raft_store_core::{AbortError, Key, KeyReader, KeyWriter};
 use unicode_normalization::UnicodeNormalization as _;
 
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::ClientId;
 use crate::text;
 
@@ -42,7 +42,9 @@ impl RoleName {
     pub fn parse(text: &str) -> Result<Self, InvalidRoleNameError> {
         let text = text::trim(text);
         let (application, name) = match text.rsplit_once('/') {
-            Some((application, name)) => (ClientId::parse(application).map_err(|_| InvalidRoleNameError)?.to_string(), name),
+            Some((application, name)) => {
+                (ClientId::parse(application).map_err(|_| InvalidRoleNameError)?.to_string(), name)
+            }
             None => (String::new(), text),
         };
         let name: String = text::trim(name).nfc().collect();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
+use raft_store_core::{ClusterLevel, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp};
 
 use super::name::RoleName;
 use crate::ids::RealmId;

@@ -8,8 +8,8 @@ use time::format_description::well_known::Rfc3339;
 
 use crate::app_role::RoleAssignment;
 use crate::client::registration::ClientOwner;
-use crate::consent::{ConsentEntry, Consent, ExchangeRecord};
-use crate::factor::{AuthenticatorApp, UserFactors, Passkey};
+use crate::consent::{Consent, ConsentEntry, ExchangeRecord};
+use crate::factor::{AuthenticatorApp, Passkey, UserFactors};
 use crate::grant::Grant;
 use crate::group::{GroupManager, Membership};
 use crate::group_request::GroupRequest;
@@ -23,8 +23,8 @@ use crate::role::RoleGrant;
 use crate::schedule::ScheduledEvent;
 use crate::session::{Amr, AuthenticationEvidence, Session};
 use crate::user::{
-    PostalAddress, Attribute, Certificate, Email, EnterpriseAttributes, Label, LinkedIdentity, SourceLink, NameParts, Phone, Photo, Provenance,
-    ExternalRole, SshKey, UserStatus, User,
+    Attribute, Certificate, Email, EnterpriseAttributes, ExternalRole, Label, LinkedIdentity, NameParts, Phone, Photo,
+    PostalAddress, Provenance, SourceLink, SshKey, User, UserStatus,
 };
 
 /// Conversion of a value to the JSON that the user reads in an export.
@@ -143,7 +143,7 @@ macro_rules! to_export_json {
             }
         }
     )*};
-    (@value $field:ident) => { $field.shown() };
+    (@value $field:ident) => { $field.to_export_json() };
     (@value $field:ident $value:expr) => { $value };
 }
 
@@ -153,7 +153,7 @@ to_export_json! {
         preferred_language, locale, timezone, emails, phones, addresses, photos, external_id, attributes, labels,
         administrator, reader, certificates, ssh_keys, linked, service_account, affiliation, aup_signed_ms, created_ms,
         modified_ms, status_changed_ms, enterprise, roles, entitlements, assurance, website, gender, birthdate,
-        managed = managed.as_deref().map_or(Value::Null, ToExportJson::shown),
+        managed = managed.as_deref().map_or(Value::Null, ToExportJson::to_export_json),
     }
     SourceLink { manager, external_id, login, fields, groups, suspended, missing, vouched_ms, - provisioned suspended_here read_ms }
     NameParts { given, family, middle, prefix, suffix, formatted, }

@@ -7,12 +7,12 @@ use super::export_json::{ToExportJson, format_timestamp, object};
 use crate::app_role::AssignmentsOfHolder;
 use crate::client::registration::ClientsOfOwner;
 use crate::consent::ConsentsOfUser;
-use crate::expiry::{ExpiryCause, ExpiryStates, ExpiryStage, LifecycleSubject};
+use crate::expiry::{ExpiryCause, ExpiryStage, ExpiryStates, LifecycleSubject};
 use crate::group::{self, GroupsManagedBy, GroupsOfUser};
 use crate::group_request::{GroupRequestState, GroupRequestsOfUser};
 use crate::ids::{GroupId, RealmId};
 use crate::last_use::{LastUses, TimestampKey};
-use crate::outbox::{Outbox, MessageState};
+use crate::outbox::{MessageState, Outbox};
 use crate::password::Passwords;
 use crate::policy::RealmPolicies;
 use crate::refresh::FamiliesOfUser;
@@ -33,16 +33,20 @@ type ExportFn = fn(&View<'_>, &StoredRecord<Users>) -> Result<Value, AbortError>
 pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
     (tables::USERS, "person", export_user),
     (tables::PASSWORDS, "password", |view, user| {
-        Ok(view.get::<Passwords>(&user.key)?.map_or(Value::Null, |one| one.row.shown()))
+        Ok(view.get::<Passwords>(&user.key)?.map_or(Value::Null, |one| one.row.to_export_json()))
     }),
     (tables::SECOND_FACTORS, "second_factors", |view, user| {
-        Ok(factor::get(view, &user.key.0, user.key.1)?.shown())
+        Ok(factor::get(view, &user.key.0, user.key.1)?.to_export_json())
     }),
     (tables::MEMBERSHIPS, "groups", |view, user| {
-        export_set::<GroupsOfUser>(view, &user.key, |one| Ok(group_fields(view, &one.key.0, one.key.2)?.merge_with(&one.row)))
+        export_set::<GroupsOfUser>(view, &user.key, |one| {
+            Ok(group_fields(view, &one.key.0, one.key.2)?.merge_with(&one.row))
+        })
     }),
     (tables::GROUP_MANAGERS, "managed_groups", |view, user| {
-        export_set::<GroupsManagedBy>(view, &user.key, |one| Ok(group_fields(view, &one.key.0, one.key.1)?.merge_with(&one.row)))
+        export_set::<GroupsManagedBy>(view, &user.key, |one| {
+            Ok(group_fields(view, &one.key.0, one.key.1)?.merge_with(&one.row))
+        })
     }),
     (tables::GRANTED_ROLES, "roles", |view, user| {
         let holder = RoleHolder::User(user.key.1);
@@ -62,14 +66,16 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         let used = view.get::<LastUses>(&(user.key.0.clone(), TimestampKey::Used(user.key.1)))?;
         Ok(used.map_or(Value::Null, |used| object([("at_ms", json!(used.row.at_ms))])))
     }),
-    (tables::SESSIONS, "sessions", |view, user| export_set::<SessionsOfUser>(view, &user.key, |one| Ok(one.row.shown()))),
+    (tables::SESSIONS, "sessions", |view, user| {
+        export_set::<SessionsOfUser>(view, &user.key, |one| Ok(one.row.to_export_json()))
+    }),
     (tables::CONSENTS, "approvals", |view, user| {
         export_set::<ConsentsOfUser>(view, &user.key, |one| {
             Ok(KeyFields(vec![("client_id", json!(one.key.2.as_str()))]).merge_with(&one.row))
         })
     }),
     (tables::REFRESH_FAMILIES, "refresh_tokens", |view, user| {
-        export_set::<FamiliesOfUser>(view, &user.key, |one| Ok(one.row.shown()))
+        export_set::<FamiliesOfUser>(view, &user.key, |one| Ok(one.row.to_export_json()))
     }),
     (tables::CLIENT_OWNERS, "clients", |view, user| {
         export_set::<ClientsOfOwner>(view, &user.key, |one| {
@@ -79,21 +85,27 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
     (tables::SCOPE_POLICIES, "scope_policies", |view, user| {
         let mut found = view.all::<RealmPolicies>(&user.key.0)?;
         found.retain(|policy| policy.row.account == user.key.1.0);
-        Ok(found.iter().map(|policy| policy.row.shown()).collect())
+        Ok(found.iter().map(|policy| policy.row.to_export_json()).collect())
     }),
     (tables::HELD_END_DATES, "held_end_dates", |view, user| {
-        export_set::<HeldDatesOfUser>(view, &user.key, |one| Ok(group_fields(view, &one.key.0, one.key.2)?.merge_with(&one.row)))
+        export_set::<HeldDatesOfUser>(view, &user.key, |one| {
+            Ok(group_fields(view, &one.key.0, one.key.2)?.merge_with(&one.row))
+        })
     }),
     (tables::SCHEDULED_EVENTS, "scheduled_events", |view, user| {
         let all =
             view.scan::<ScheduledEvents>(&(user.key.0.clone(), RoleHolder::User(user.key.1)), None, usize::MAX)?;
-        Ok(all.iter().map(|one| KeyFields(vec![("event", json!(one.key.2.to_string()))]).merge_with(&one.row)).collect())
+        Ok(all
+            .iter()
+            .map(|one| KeyFields(vec![("event", json!(one.key.2.to_string()))]).merge_with(&one.row))
+            .collect())
     }),
     (tables::EXPIRIES, "end", |view, user| {
         let Some(expiry) = view.get::<ExpiryStates>(&(user.key.0.clone(), LifecycleSubject::User(user.key.1)))? else {
             return Ok(Value::Null);
         };
-        let (stage, cause) = (expiry.row.stage().ok().map(ExpiryStage::name), expiry.row.cause().ok().map(ExpiryCause::name));
+        let (stage, cause) =
+            (expiry.row.stage().ok().map(ExpiryStage::name), expiry.row.cause().ok().map(ExpiryCause::name));
         let timestamps = [("since_ms", expiry.row.since_ms), ("until_ms", expiry.row.until_ms)];
         let fields = [("stage", json!(stage)), ("cause", json!(cause))];
         Ok(object(fields.into_iter().chain(timestamps.map(|(name, at)| (name, json!(at))))))
@@ -105,7 +117,8 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
     }),
     (tables::GROUP_REQUESTS, "group_requests", |view, user| {
         export_set::<GroupRequestsOfUser>(view, &user.key, |one| {
-            Ok(KeyFields(vec![("status", json!(one.row.state().ok().map(GroupRequestState::name)))]).merge_with(&one.row))
+            Ok(KeyFields(vec![("status", json!(one.row.state().ok().map(GroupRequestState::name)))])
+                .merge_with(&one.row))
         })
     }),
     (tables::OUTBOX, "messages", export_messages),
@@ -166,7 +179,10 @@ fn export_messages(view: &View<'_>, user: &StoredRecord<Users>) -> Result<Value,
     let mut found = Vec::new();
     for message in view.scan::<Outbox>(&user.key.0, None, usize::MAX)? {
         if is_own_address(&message.row.to) {
-            found.push(KeyFields(vec![("state", json!(message.row.state().ok().map(MessageState::name)))]).merge_with(&message.row));
+            found.push(
+                KeyFields(vec![("state", json!(message.row.state().ok().map(MessageState::name)))])
+                    .merge_with(&message.row),
+            );
         }
     }
     Ok(Value::Array(found))

@@ -3,8 +3,8 @@
 //! Secrets are omitted: for a password, the export says when it was set. Unset fields are omitted too.
 
 mod audit_events;
-mod exporters;
 mod export_json;
+mod exporters;
 
 #[cfg(test)]
 mod tests;
@@ -23,7 +23,12 @@ use crate::user;
 ///
 /// # Errors
 /// When the caller may not act for the user, or storage fails.
-pub fn export_records(view: &View<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> Result<Option<Value>, AbortError> {
+pub fn export_records(
+    view: &View<'_>,
+    realm: &RealmId,
+    id: UserId,
+    caller: &Caller,
+) -> Result<Option<Value>, AbortError> {
     access::authorize(view, realm, caller, Permission::ManageSessions(id))?;
     let Some(user) = user::get(view, realm, id)? else { return Ok(None) };
     let mut all = Map::new();

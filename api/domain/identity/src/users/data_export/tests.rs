@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use prost::Message as _;
 use prost::encoding::{DecodeContext, decode_key, skip_field};
 
-use super::exporters::EXPORTERS;
 use super::export_json::ToExportJson as _;
+use super::exporters::EXPORTERS;
 use super::*;
 use crate::ids::UserId;
-use crate::outbox::{self, MessageContent, EmailContent, NewMessage, Priority};
+use crate::outbox::{self, EmailContent, MessageContent, NewMessage, Priority};
 use crate::password;
 use crate::session::testing::create_user;
-use crate::signin::testing::{HOME_IP, complete_to_session, correct_password_hash, begin_attempt};
+use crate::signin::testing::{HOME_IP, begin_attempt, complete_to_session, correct_password_hash};
 use crate::tables::{PERSONAL_DATA, PersonalData};
 use crate::testing::{TestRealm, root, vo};
 use crate::user::{self, Email, Provenance, UserPatch};
@@ -36,7 +36,7 @@ fn tags(mut bytes: &[u8]) -> BTreeSet<u32> {
 #[test]
 fn every_field_of_a_user_record_is_exported() {
     let full_user = fully_populated_user();
-    let exported = full_user.shown();
+    let exported = full_user.to_export_json();
     assert_eq!(exported.as_object().unwrap().len(), tags(&full_user.encode_to_vec()).len(), "{exported:#}");
     assert_eq!(exported["created"], "1970-01-01T00:00:00Z");
     assert_eq!(exported["emails"][0]["provenance"], "administrator");
@@ -45,7 +45,8 @@ fn every_field_of_a_user_record_is_exported() {
 #[test]
 fn every_table_with_user_data_is_exported() {
     let known: BTreeSet<_> = EXPORTERS.iter().map(|(table, ..)| *table).collect();
-    let held = PERSONAL_DATA.iter().filter(|(_, what)| matches!(what, PersonalData::Purged(..) | PersonalData::UserRecord));
+    let held =
+        PERSONAL_DATA.iter().filter(|(_, what)| matches!(what, PersonalData::Purged(..) | PersonalData::UserRecord));
     let missing: Vec<_> = held.filter(|(table, _)| !known.contains(table)).map(|(table, _)| *table).collect();
     assert_eq!(missing, [], "own_data/record.rs has to say how these records are shown to the person");
 }
@@ -65,7 +66,8 @@ fn export_has_all_records_and_audit_events_but_no_secrets_or_other_users() {
     let mira = Caller::session(&session, HOME_IP.parse().ok(), "r1");
     let own = fixture.store.with_view(|view| export_records(view, &vo(), MIRA, &mira)).unwrap().unwrap();
     let sections: BTreeSet<&str> = own.as_object().unwrap().keys().map(String::as_str).collect();
-    let expected: BTreeSet<&str> = EXPORTERS.iter().map(|(_, name, _)| *name).filter(|name| *name != "messages").collect();
+    let expected: BTreeSet<&str> =
+        EXPORTERS.iter().map(|(_, name, _)| *name).filter(|name| *name != "messages").collect();
     assert_eq!(sections, expected);
     assert_eq!(own["person"]["user_name"], "mira");
     assert_eq!(own["sessions"].as_array().unwrap().len(), 2, "{own:#}");
@@ -76,7 +78,10 @@ fn export_has_all_records_and_audit_events_but_no_secrets_or_other_users() {
     assert_eq!((&told.events[0]["by"], &told.events[0]["address"]), (&"yourself".into(), &HOME_IP.into()));
     assert!(told.events.iter().any(|event| event["what"] == "user.create" && event["by"] == "operator"));
     assert_eq!(told.next, None);
-    assert!(fixture.store.with_view(|view| export_records(view, &vo(), BERT, &mira)).is_err(), "others' data is others'");
+    assert!(
+        fixture.store.with_view(|view| export_records(view, &vo(), BERT, &mira)).is_err(),
+        "others' data is others'"
+    );
     assert!(fixture.store.with_view(|view| export_records(view, &vo(), BERT, &root())).unwrap().is_some());
 }
 
@@ -85,7 +90,8 @@ fn entering_another_users_address_does_not_reveal_its_emails() {
     let fixture = TestRealm::new();
     create_user(&fixture, MIRA, "mira", None);
     for (to, random) in [("mira@example.org", 1), ("carl@example.org", 2)] {
-        let content = MessageContent::Email(EmailContent { to: to.into(), subject: "Hello".into(), ..EmailContent::default() });
+        let content =
+            MessageContent::Email(EmailContent { to: to.into(), subject: "Hello".into(), ..EmailContent::default() });
         let new =
             NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
         fixture.transact(|tx| outbox::enqueue(tx, Some(&vo()), &new, [random; 10])).unwrap();

@@ -3,15 +3,15 @@
 use raft_store_core::{ClusterLevel, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::lookup::{load_ancestry, join_names};
+use super::delete_with_members::DeletedGroups;
+use super::lookup::{join_names, load_ancestry};
 use super::name::{
     GroupName, InvalidGroupError, MAX_DEPTH, MAX_FULL_NAME, check_attributes, check_description, check_external_id,
 };
 use super::record::{Group, GroupByName, Groups, ROOT};
-use super::delete_with_members::DeletedGroups;
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
-use crate::ids::{GroupId, SourceId, RealmId};
+use crate::domain_error::{ClassifiedError, ErrorClass};
+use crate::ids::{GroupId, RealmId, SourceId};
 use crate::references::{self, GroupNameError};
 use crate::text::fold;
 use crate::user::{Attribute, Label, check_labels};
@@ -133,7 +133,9 @@ pub fn create(
         return reject(CreateGroupError::BeingRemoved);
     }
     if let Some(parent) = new.parent {
-        let Some(ancestors) = load_ancestry(tx, realm, parent)? else { return reject(CreateGroupError::ParentNotFound) };
+        let Some(ancestors) = load_ancestry(tx, realm, parent)? else {
+            return reject(CreateGroupError::ParentNotFound);
+        };
         if ancestors.len() >= MAX_DEPTH {
             return reject(CreateGroupError::TooDeep);
         }

@@ -5,12 +5,12 @@ use serde_json::json;
 
 use super::lookup::get;
 use super::record::{GroupManagers, Groups, ManagersOfGroup, MembersOfGroup, Subgroups};
-use crate::access::{self, WriteAccess, Caller, Permission, PrivilegeHolder};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::access::{self, Caller, Permission, PrivilegeHolder, WriteAccess};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId};
 use crate::references::cascade::remove_references;
 use crate::references::find::list_blockers;
-use crate::references::{Referrers, ReferenceTarget};
+use crate::references::{ReferenceTarget, Referrers};
 use crate::{TxResult, app_role, organisation, reject, role, user};
 
 /// The maximum number of membership rows searched for a user who is not being deleted. Each takes one of the 1024

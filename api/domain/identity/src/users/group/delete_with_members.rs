@@ -126,8 +126,9 @@ mod tests {
             }
         }
         fixture.transact(|tx| delete_with_members(tx, &vo(), GROUP, &root())).unwrap();
-        let of =
-            |id: UserId| fixture.store.with_view(|view| Ok((effective_groups(view, &vo(), id)?, list_memberships(view, &vo(), id)?)));
+        let of = |id: UserId| {
+            fixture.store.with_view(|view| Ok((effective_groups(view, &vo(), id)?, list_memberships(view, &vo(), id)?)))
+        };
         let (counted, rows) = of(users[0]).unwrap();
         assert_eq!((counted.len(), rows.len()), (0, 1), "the row is there, the membership is not");
         create_group(&fixture, GroupId([8; 16])).expect("its name is free");

@@ -43,7 +43,11 @@ impl<'a> GroupList<'a> {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn resolve(&self, read: &impl Read, realm: &RealmId) -> Result<(Vec<StoredRecord<Groups>>, Vec<&'a str>), AbortError> {
+    pub fn resolve(
+        &self,
+        read: &impl Read,
+        realm: &RealmId,
+    ) -> Result<(Vec<StoredRecord<Groups>>, Vec<&'a str>), AbortError> {
         let (mut found, mut missing): (Vec<StoredRecord<Groups>>, _) = (Vec::new(), Vec::new());
         for entry in &self.0 {
             let by_id = GroupId::parse(entry).map_or(Ok(None), |id| get(read, realm, id))?;

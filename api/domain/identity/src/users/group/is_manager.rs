@@ -2,7 +2,7 @@
 
 use raft_store_core::{AbortError, Read};
 
-use super::lookup::{load_ancestry, list_managed_by};
+use super::lookup::{list_managed_by, load_ancestry};
 use super::record::GroupManagers;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::{self, Role};
@@ -19,7 +19,8 @@ pub fn is_manager(read: &impl Read, realm: &RealmId, user: UserId, group: GroupI
             return Ok(true);
         }
     }
-    let covers_group = |role: Role| role.group().is_some_and(|managed| ancestry.iter().any(|group| group.key.1 == managed));
+    let covers_group =
+        |role: Role| role.group().is_some_and(|managed| ancestry.iter().any(|group| group.key.1 == managed));
     Ok(!ancestry.is_empty() && role::effective_grants(read, realm, user)?.iter().any(|held| covers_group(held.role)))
 }
 

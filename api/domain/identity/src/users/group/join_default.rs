@@ -26,7 +26,10 @@ pub(crate) fn join_default_groups(
         let id = group.key.1;
         let ancestry = load_ancestry(tx, realm, id)?.unwrap_or_default();
         // No subgroup membership needs shortening, because all these memberships are permanent.
-        let Ok(plan) = plan_join(tx, realm, user, &ancestry, MembershipPeriod::PERMANENT, provenance, |_| Ok(false))? else { continue };
+        let Ok(plan) = plan_join(tx, realm, user, &ancestry, MembershipPeriod::PERMANENT, provenance, |_| Ok(false))?
+        else {
+            continue;
+        };
         if plan.len() > 0 {
             plan.write(tx, realm, user, id, allowed)?;
         }

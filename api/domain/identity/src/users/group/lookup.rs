@@ -25,7 +25,11 @@ pub fn get(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<Stor
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_by_full_name(read: &impl Read, realm: &RealmId, full_name: &str) -> Result<Option<StoredRecord<Groups>>, AbortError> {
+pub fn find_by_full_name(
+    read: &impl Read,
+    realm: &RealmId,
+    full_name: &str,
+) -> Result<Option<StoredRecord<Groups>>, AbortError> {
     let mut found: Option<StoredRecord<Groups>> = None;
     for (depth, leaf) in full_name.split('/').enumerate() {
         if depth == MAX_DEPTH {
@@ -52,7 +56,11 @@ pub fn full_name(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Optio
 ///
 /// # Errors
 /// When storage fails.
-pub fn load_ancestry(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<Vec<StoredRecord<Groups>>>, AbortError> {
+pub fn load_ancestry(
+    read: &impl Read,
+    realm: &RealmId,
+    id: GroupId,
+) -> Result<Option<Vec<StoredRecord<Groups>>>, AbortError> {
     let Some(group) = get(read, realm, id)? else { return Ok(None) };
     let mut parent = group.row.parent();
     let mut ancestry = vec![group];
@@ -77,7 +85,11 @@ pub(super) fn join_names(ancestry: &[StoredRecord<Groups>]) -> String {
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_subgroups(read: &impl Read, realm: &RealmId, parent: Option<GroupId>) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
+pub fn list_subgroups(
+    read: &impl Read,
+    realm: &RealmId,
+    parent: Option<GroupId>,
+) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
     read.all::<Subgroups>(&(realm.clone(), parent.unwrap_or(ROOT)))
 }
 
@@ -85,7 +97,11 @@ pub fn list_subgroups(read: &impl Read, realm: &RealmId, parent: Option<GroupId>
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn find_by_external_id(view: &View<'_>, realm: &RealmId, id: &str) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
+pub(crate) fn find_by_external_id(
+    view: &View<'_>,
+    realm: &RealmId,
+    id: &str,
+) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
     view.scan_index::<GroupByExternalId>(&(realm.clone(), id.to_owned()))
 }
 
@@ -146,7 +162,11 @@ pub fn list_members(
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_memberships(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<StoredRecord<Memberships>>, AbortError> {
+pub fn list_memberships(
+    read: &impl Read,
+    realm: &RealmId,
+    user: UserId,
+) -> Result<Vec<StoredRecord<Memberships>>, AbortError> {
     read.all::<GroupsOfUser>(&(realm.clone(), user))
 }
 
@@ -215,7 +235,11 @@ fn effective_full_name(groups: &BTreeMap<GroupId, Group>, id: GroupId) -> Option
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_managers(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Vec<StoredRecord<GroupManagers>>, AbortError> {
+pub fn list_managers(
+    read: &impl Read,
+    realm: &RealmId,
+    group: GroupId,
+) -> Result<Vec<StoredRecord<GroupManagers>>, AbortError> {
     read.all::<ManagersOfGroup>(&(realm.clone(), group))
 }
 

@@ -4,11 +4,11 @@ use raft_store_core::{AbortError, Read, Tx, TxDecision};
 use serde_json::json;
 
 use super::lookup::{get, list_managers};
-use super::record::{GroupManagers, GroupManager};
+use super::record::{GroupManager, GroupManagers};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::{self, RoleHolder, Role};
+use crate::role::{self, Role, RoleHolder};
 use crate::{TxResult, reject, user};
 
 /// The maximum number of managers of a group. They are deleted with the group, in one transaction.
@@ -91,7 +91,12 @@ pub fn remove_manager(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-fn check_group_and_user_exist(tx: &Tx<'_>, realm: &RealmId, group: GroupId, user: UserId) -> Result<Result<(), GroupManagerError>, AbortError> {
+fn check_group_and_user_exist(
+    tx: &Tx<'_>,
+    realm: &RealmId,
+    group: GroupId,
+    user: UserId,
+) -> Result<Result<(), GroupManagerError>, AbortError> {
     Ok(if get(tx, realm, group)?.is_none() {
         Err(GroupManagerError::GroupNotFound)
     } else if user::get(tx, realm, user)?.is_none() {

@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx, TxDecision};
 use serde_json::json;
 
-use super::lookup::{load_ancestry, list_memberships};
+use super::lookup::{list_memberships, load_ancestry};
 use super::name::MAX_DEPTH;
 use super::record::{Groups, Membership, Memberships};
-use crate::access::{self, WriteAccess, Caller, Permission, PrivilegeHolder};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::access::{self, Caller, Permission, PrivilegeHolder, WriteAccess};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::restore::{self, InheritedEnd};
 use crate::user::{self, Provenance};
@@ -226,7 +226,9 @@ pub fn authorize_add_member(
         if read.get::<Memberships>(&(realm.clone(), user, group))?.is_none()
             && let Some(ancestry) = load_ancestry(read, realm, group)?
             && let Ok(plan) =
-                plan_join(read, realm, user, &ancestry, MembershipPeriod::PERMANENT, Provenance::Administrator, |_| Ok(false))?
+                plan_join(read, realm, user, &ancestry, MembershipPeriod::PERMANENT, Provenance::Administrator, |_| {
+                    Ok(false)
+                })?
         {
             access::authorize(read, realm, caller, Permission::ManageGroup(group))?;
             plan.authorize(read, realm, (user, group), caller)?;
@@ -278,7 +280,8 @@ pub(super) fn plan_join(
         for (id, row) in memberships.iter().filter(|(id, _)| ancestry.iter().all(|one| one.key.1 != **id)) {
             let clamped = MembershipPeriod::from_membership(row).intersect(allowed);
             if clamped != MembershipPeriod::from_membership(row) && is_descendant(*id)? {
-                changes.push((*id, Membership { starts_ms: clamped.starts_ms, ends_ms: clamped.ends_ms, ..row.clone() }));
+                changes
+                    .push((*id, Membership { starts_ms: clamped.starts_ms, ends_ms: clamped.ends_ms, ..row.clone() }));
             }
         }
     }
@@ -294,7 +297,12 @@ pub(super) fn plan_join(
 }
 
 /// Builds the membership row for this period.
-fn membership_for_period(existing: Option<&Membership>, period: MembershipPeriod, now: Timestamp, provenance: Provenance) -> Membership {
+fn membership_for_period(
+    existing: Option<&Membership>,
+    period: MembershipPeriod,
+    now: Timestamp,
+    provenance: Provenance,
+) -> Membership {
     let fresh = || Membership { created_ms: now.0, provenance: provenance.to_stored(), ..Membership::default() };
     Membership { starts_ms: period.starts_ms, ends_ms: period.ends_ms, ..existing.cloned().unwrap_or_else(fresh) }
 }
@@ -354,7 +362,12 @@ impl DescendantCache {
 ///
 /// # Errors
 /// When storage fails.
-pub fn memberships_within(tx: &Tx<'_>, realm: &RealmId, user: UserId, group: GroupId) -> Result<Vec<GroupId>, AbortError> {
+pub fn memberships_within(
+    tx: &Tx<'_>,
+    realm: &RealmId,
+    user: UserId,
+    group: GroupId,
+) -> Result<Vec<GroupId>, AbortError> {
     let (mut groups, mut descendants) = (Vec::new(), DescendantCache::new(group));
     for StoredRecord { key: (.., id), .. } in list_memberships(tx, realm, user)? {
         if id == group || descendants.contains(tx, realm, id)? {

@@ -5,44 +5,44 @@
 
 mod create;
 mod delete;
+mod delete_with_members;
+mod group_list;
+pub(crate) mod is_manager;
 mod join_default;
+mod labels_and_attributes;
 pub(crate) mod lookup;
 mod manager;
-pub(crate) mod is_manager;
 pub(crate) mod member;
 mod name;
-mod labels_and_attributes;
 mod purge;
 mod record;
-mod delete_with_members;
 mod set_parent;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
 mod tree_test;
 mod update;
-mod group_list;
 
 pub use create::{CreateGroupError, NewGroup, create};
 pub use delete::{DeleteGroupError, delete};
-pub(crate) use join_default::join_default_groups;
-pub use lookup::EffectiveGroup;
-pub(crate) use lookup::{
-    find_by_external_id, find_by_full_name, load_ancestry, full_name, get, effective_groups, list, list_managed_by, list_managers, list_members,
-    list_memberships, list_subgroups,
-};
-pub use manager::{MAX_MANAGERS, GroupManagerError, add_manager, remove_manager};
-pub(crate) use is_manager::{is_manager, is_manager_of_any};
-pub use member::{MAX_MEMBERSHIPS, MembershipError, MembershipPeriod, add_member, authorize_add_member, remove_member};
-pub use name::{GroupName, InvalidGroupError, MAX_DEPTH, MAX_FULL_NAME, MAX_LEAF_NAME};
-pub use labels_and_attributes::{remove_attribute, remove_label, set_attribute, set_label};
-pub(crate) use purge::{purge_manager_roles, purge_memberships};
-pub use record::{
-    Group, GroupByExternalId, GroupByName, GroupManagers, Groups, GroupsManagedBy, GroupsOfUser, ManagedByUser,
-    GroupManager, ManagersOfGroup, MembersByGroup, MembersOfGroup, Membership, Memberships, ROOT, Subgroups,
-};
-pub use delete_with_members::{DeletedGroups, DeletedGroup, list_being_removed, delete_with_members, purge_step};
-pub use set_parent::{MAX_MOVED_MEMBERS, MAX_MOVED_MEMBERSHIPS, MoveGroupError, set_parent};
-pub use update::{GroupPatch, UpdateGroupError, update};
+pub use delete_with_members::{DeletedGroup, DeletedGroups, delete_with_members, list_being_removed, purge_step};
 pub(crate) use group_list::is_registration_group;
 pub use group_list::{GroupList, InvalidGroupListError};
+pub(crate) use is_manager::{is_manager, is_manager_of_any};
+pub(crate) use join_default::join_default_groups;
+pub use labels_and_attributes::{remove_attribute, remove_label, set_attribute, set_label};
+pub use lookup::EffectiveGroup;
+pub(crate) use lookup::{
+    effective_groups, find_by_external_id, find_by_full_name, full_name, get, list, list_managed_by, list_managers,
+    list_members, list_memberships, list_subgroups, load_ancestry,
+};
+pub use manager::{GroupManagerError, MAX_MANAGERS, add_manager, remove_manager};
+pub use member::{MAX_MEMBERSHIPS, MembershipError, MembershipPeriod, add_member, authorize_add_member, remove_member};
+pub use name::{GroupName, InvalidGroupError, MAX_DEPTH, MAX_FULL_NAME, MAX_LEAF_NAME};
+pub(crate) use purge::{purge_manager_roles, purge_memberships};
+pub use record::{
+    Group, GroupByExternalId, GroupByName, GroupManager, GroupManagers, Groups, GroupsManagedBy, GroupsOfUser,
+    ManagedByUser, ManagersOfGroup, MembersByGroup, MembersOfGroup, Membership, Memberships, ROOT, Subgroups,
+};
+pub use set_parent::{MAX_MOVED_MEMBERS, MAX_MOVED_MEMBERSHIPS, MoveGroupError, set_parent};
+pub use update::{GroupPatch, UpdateGroupError, update};

@@ -3,7 +3,7 @@
 use raft_store_core::ClusterLevel;
 use unicode_normalization::UnicodeNormalization;
 
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::text::{self, InvalidTextError};
 use crate::user::{self, Attribute, is_assigned};
 
@@ -82,12 +82,18 @@ impl GroupName {
 }
 
 pub(super) fn check_description(text: &str) -> Result<(), InvalidGroupError> {
-    let invalid = |_| InvalidGroupError { field: "description", reason: "is too long, or contains a character that is not allowed" };
+    let invalid = |_| InvalidGroupError {
+        field: "description",
+        reason: "is too long, or contains a character that is not allowed",
+    };
     text::validate(text, 0, MAX_DESCRIPTION).map_err(invalid)
 }
 
 pub(super) fn check_external_id(text: &str) -> Result<(), InvalidGroupError> {
-    let invalid = |_| InvalidGroupError { field: "externalId", reason: "is too long, or contains a character that is not allowed" };
+    let invalid = |_| InvalidGroupError {
+        field: "externalId",
+        reason: "is too long, or contains a character that is not allowed",
+    };
     text::validate(text, 0, MAX_EXTERNAL_ID).map_err(invalid)
 }
 
@@ -98,7 +104,8 @@ pub(super) fn check_attributes(attributes: &[Attribute], level: ClusterLevel) ->
         let reason = "can be set once the cluster's upgrade is finalised";
         return Err(InvalidGroupError { field: "attributes", reason });
     }
-    user::check_attributes(attributes).map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
+    user::check_attributes(attributes)
+        .map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
     Ok(())
 }
 

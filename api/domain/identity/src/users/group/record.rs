@@ -1,6 +1,6 @@
 //! The stored records of groups, memberships and managers.
 
-use raft_store_core::{Index, IndexId, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp, UniqueIndex};
+use raft_store_core::{Index, IndexId, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp, UniqueIndex};
 
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables;

@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::lookup::{load_ancestry, get, join_names};
+use super::lookup::{get, join_names, load_ancestry};
 use super::member::{JoinPlan, MembershipError, MembershipPeriod, plan_join};
 use super::name::{MAX_DEPTH, MAX_FULL_NAME};
 use super::record::{Groups, MembersOfGroup, Membership, Memberships, Subgroups};
 use crate::access::{self, Caller, Permission, PrivilegeHolder};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::references::{self, GroupNameError};
 use crate::user::{self, Provenance};
@@ -120,7 +120,8 @@ pub fn set_parent(
         ancestors.iter().map(|group| group.key.1).chain([id]).chain(below.iter().copied()).collect();
     access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&affected))?;
     let Some(members) = load_members(tx, realm, id)? else { return reject(MoveGroupError::TooManyMembers) };
-    let own_roles = access::CurrentRoles::load_if_caller_among(tx, realm, caller, members.iter().map(|(user, _)| *user))?;
+    let own_roles =
+        access::CurrentRoles::load_if_caller_among(tx, realm, caller, members.iter().map(|(user, _)| *user))?;
     let mut row = stored.row.clone();
     row.parent = parent.map(|parent| parent.0.to_vec()).unwrap_or_default();
     row.modified_ms = tx.now().0;
@@ -310,7 +311,12 @@ mod tests {
             }
             for n in 0..members {
                 let n = u8::try_from(n).unwrap();
-                join_group(&fixture, create_user(&fixture, n), 100, MembershipPeriod { starts_ms: u64::from(n), ends_ms: 0 });
+                join_group(
+                    &fixture,
+                    create_user(&fixture, n),
+                    100,
+                    MembershipPeriod { starts_ms: u64::from(n), ends_ms: 0 },
+                );
             }
             let before = fixture.revision();
             for deep in [depth + 1, MAX_DEPTH - 2] {

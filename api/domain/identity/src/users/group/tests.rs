@@ -19,12 +19,22 @@ pub(super) fn create_user(fixture: &TestRealm, n: u8) {
     fixture.transact(|tx| user::create(tx, &realm, &new, None, &root())).unwrap();
 }
 
-pub(super) fn create_group(fixture: &TestRealm, n: u8, name: &str, parent: Option<u8>) -> Result<Group, CreateGroupError> {
+pub(super) fn create_group(
+    fixture: &TestRealm,
+    n: u8,
+    name: &str,
+    parent: Option<u8>,
+) -> Result<Group, CreateGroupError> {
     let new = NewGroup { id: gid(n), name: name.into(), parent: parent.map(gid), ..NewGroup::default() };
     fixture.transact(|tx| create(tx, &vo(), &new, &root())).map(|stored| stored.row)
 }
 
-pub(super) fn join(fixture: &TestRealm, user: u8, group: u8, period: Option<MembershipPeriod>) -> Result<Membership, MembershipError> {
+pub(super) fn join(
+    fixture: &TestRealm,
+    user: u8,
+    group: u8,
+    period: Option<MembershipPeriod>,
+) -> Result<Membership, MembershipError> {
     let joined =
         fixture.transact(|tx| add_member(tx, &vo(), uid(user), gid(group), period, Provenance::Administrator, &root()));
     joined.map(|stored| stored.row)

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
 
-use super::tests::{gid, group_names, join, leave, create_group, create_user, uid};
+use super::tests::{create_group, create_user, gid, group_names, join, leave, uid};
 use super::*;
 use crate::testing::{START, TestRealm, root, vo};
 use crate::user;
@@ -96,7 +96,8 @@ fn perform(fixture: &TestRealm, model: &mut Model, operation: &Operation) {
             let _ = fixture.transact(|tx| update(tx, &vo(), gid(group), &patch, None, &root()));
         }
         Operation::Join { user, group, ends } => {
-            let period = ends.map(|ends| MembershipPeriod { starts_ms: 0, ends_ms: START.0 + (model.clock + ends) * 1000 });
+            let period =
+                ends.map(|ends| MembershipPeriod { starts_ms: 0, ends_ms: START.0 + (model.clock + ends) * 1000 });
             if join(fixture, user, group, period).is_ok() {
                 let now = current_groups(fixture, user);
                 assert!(now.contains(&group) && model.ancestors(group).iter().all(|ancestor| now.contains(ancestor)));
@@ -115,7 +116,9 @@ fn perform(fixture: &TestRealm, model: &mut Model, operation: &Operation) {
         }
         Operation::DeleteUser { user } => {
             if fixture.transact(|tx| user::delete(tx, &vo(), uid(user), &root())).is_ok() {
-                while fixture.store.run(|tx| user::purge_step(tx, &vo(), uid(user))).unwrap() == user::PurgeProgress::More {}
+                while fixture.store.run(|tx| user::purge_step(tx, &vo(), uid(user))).unwrap()
+                    == user::PurgeProgress::More
+                {}
                 model.managers.retain(|(manager, _)| *manager != user);
                 assert!(current_groups(fixture, user).is_empty());
                 create_user(fixture, user);
@@ -141,7 +144,10 @@ fn check(fixture: &TestRealm, model: &Model) {
         let now = current_groups(fixture, user);
         for group in &now {
             assert!(model.parents.contains_key(group), "nobody is in a group that is gone");
-            assert!(model.ancestors(*group).iter().all(|ancestor| now.contains(ancestor)), "member below, member above");
+            assert!(
+                model.ancestors(*group).iter().all(|ancestor| now.contains(ancestor)),
+                "member below, member above"
+            );
         }
         let effective = group_names(fixture, user);
         assert_eq!(effective.len(), now.len());

@@ -3,11 +3,13 @@
 use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, Tx, TxDecision};
 use serde_json::{Map, Value, json};
 
-use super::lookup::{load_ancestry, get, join_names};
-use super::name::{GroupName, InvalidGroupError, MAX_FULL_NAME, check_attributes, check_description, check_external_id};
+use super::lookup::{get, join_names, load_ancestry};
+use super::name::{
+    GroupName, InvalidGroupError, MAX_FULL_NAME, check_attributes, check_description, check_external_id,
+};
 use super::record::{Group, Groups, Subgroups};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{GroupId, RealmId};
 use crate::references::{self, GroupNameError};
 use crate::user::{Attribute, Label, check_labels};
@@ -150,7 +152,8 @@ impl GroupPatch {
             row.description.clone_from(description);
         }
         if let Some(labels) = &self.labels {
-            check_labels(labels).map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
+            check_labels(labels)
+                .map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
             row.labels.clone_from(labels);
         }
         if let Some(attributes) = &self.attributes {
@@ -166,7 +169,12 @@ impl GroupPatch {
 }
 
 /// Checks that every full name in the subtree can grow by this many characters.
-fn check_subtree_fits(tx: &Tx<'_>, realm: &RealmId, id: GroupId, longer_by: usize) -> Result<Result<(), UpdateGroupError>, AbortError> {
+fn check_subtree_fits(
+    tx: &Tx<'_>,
+    realm: &RealmId,
+    id: GroupId,
+    longer_by: usize,
+) -> Result<Result<(), UpdateGroupError>, AbortError> {
     let Some(ancestry) = load_ancestry(tx, realm, id)? else { return Ok(Err(UpdateGroupError::NotFound)) };
     let mut pending = vec![(id, join_names(&ancestry).chars().count() + longer_by)];
     let mut checked = 0;

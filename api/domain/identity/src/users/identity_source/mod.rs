@@ -4,9 +4,9 @@
 //! has suspended them. Their settings are interpreted in `woad-identity-sources`. A user without a
 //! [`Managed`](crate::user::SourceLink) is a local user of the realm.
 
-mod saml_idp;
 mod posted_response;
 mod record;
+mod saml_idp;
 mod scim_key;
 mod sync_state;
 
@@ -15,13 +15,13 @@ mod golden_test;
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 
-pub use saml_idp::{SamlIdpRecord, SamlIdps};
 pub use posted_response::{PostedSamlResponse, PostedSamlResponses};
 pub use record::{IdentitySource, IdentitySources, SourcesOfRealm};
-pub use scim_key::{ScimKeysOfSource, ScimKey, ScimKeys, is_key_valid, find_valid_key};
+pub use saml_idp::{SamlIdpRecord, SamlIdps};
+pub use scim_key::{ScimKey, ScimKeys, ScimKeysOfSource, find_valid_key, is_key_valid};
 pub use sync_state::{MetadataFeed, SyncReport, SyncState, SyncStates};
 
-use crate::ids::{SourceId, RealmId};
+use crate::ids::{RealmId, SourceId};
 use crate::user::Users;
 
 /// The cluster level from which identity sources exist. Nodes of 0.2 would let a source's users sign in with a local
@@ -32,7 +32,11 @@ pub const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, id: &SourceId) -> Result<Option<StoredRecord<IdentitySources>>, AbortError> {
+pub fn get(
+    read: &impl Read,
+    realm: &RealmId,
+    id: &SourceId,
+) -> Result<Option<StoredRecord<IdentitySources>>, AbortError> {
     if read.level() < SINCE { Ok(None) } else { read.get::<IdentitySources>(&(realm.clone(), id.clone())) }
 }
 

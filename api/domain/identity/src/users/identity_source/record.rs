@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath};
-use woad_settings::identity_source::{SourceKind, LOCAL_PASSWORDS, NAME};
+use raft_store_core::{ClusterLevel, RecordSet, SetAccessPath, SetId, Table, TableId};
+use woad_settings::identity_source::{LOCAL_PASSWORDS, NAME, SourceKind};
 
-use crate::ids::{SourceId, RealmId};
+use crate::ids::{RealmId, SourceId};
 use crate::tables;
 
 /// An identity source's record. The last three fields are derived from its settings.

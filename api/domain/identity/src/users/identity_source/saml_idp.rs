@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{ClusterLevel, Table, TableId};
 
-use crate::ids::{SourceId, RealmId};
+use crate::ids::{RealmId, SourceId};
 use crate::tables;
 
 /// The record of a SAML IdP. It is valid only while its [`MetadataFeed`](super::MetadataFeed) is. URLs that the IdP does not have are

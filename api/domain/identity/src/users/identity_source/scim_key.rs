@@ -1,9 +1,11 @@
 //! The keys that give access to an identity source's SCIM endpoint.
 
-use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath, Timestamp};
+use raft_store_core::{
+    AbortError, ClusterLevel, Read, RecordSet, SetAccessPath, SetId, StoredRecord, Table, TableId, Timestamp,
+};
 
 use super::record::IdentitySources;
-use crate::ids::{SourceId, RealmId};
+use crate::ids::{RealmId, SourceId};
 use crate::opaque::TokenHash;
 use crate::{restore, tables};
 
@@ -72,7 +74,9 @@ pub fn find_valid_key(
     hash: &TokenHash,
 ) -> Result<Option<StoredRecord<ScimKeys>>, AbortError> {
     let source_key = (realm.clone(), id.clone());
-    if read.level() < ScimKeys::SINCE || !read.get::<IdentitySources>(&source_key)?.is_some_and(|one| one.row.accepts_scim) {
+    if read.level() < ScimKeys::SINCE
+        || !read.get::<IdentitySources>(&source_key)?.is_some_and(|one| one.row.accepts_scim)
+    {
         return Ok(None);
     }
     let Some(key) = read.get::<ScimKeys>(&(source_key.0, source_key.1, *hash))? else { return Ok(None) };

@@ -4,7 +4,7 @@ use raft_store_core::{ClusterLevel, Table, TableId};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::ids::{SourceId, RealmId};
+use crate::ids::{RealmId, SourceId};
 use crate::tables;
 
 /// The result of one synchronisation run. For SAML metadata, the counts refer to identity providers.

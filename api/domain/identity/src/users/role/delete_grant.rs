@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read, Table, Tx};
 use serde_json::json;
 
-use super::kind::{RoleHolder, Role};
+use super::kind::{Role, RoleHolder};
 use super::record::RoleGrants;
 use crate::access::WriteAccess;
 use crate::ids::RealmId;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use raft_store_core::{AbortError, Read, StoredRecord, Table, View};
 
-use super::kind::{RoleHolder, Role};
-use super::record::{RoleGrants, RolesOfHolder, RolesOfAllGroups, ManagerGrantsOfGroup};
+use super::kind::{Role, RoleHolder};
+use super::record::{ManagerGrantsOfGroup, RoleGrants, RolesOfAllGroups, RolesOfHolder};
 use crate::group;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::user::{User, Users};
@@ -38,7 +38,11 @@ pub(crate) fn in_user_record(row: &User) -> impl Iterator<Item = Role> + use<> {
 }
 
 /// Returns the roles granted directly to a user or group in [`RoleGrants`].
-pub(super) fn direct_grants(read: &impl Read, realm: &RealmId, holder: RoleHolder) -> Result<Vec<EffectiveRole>, AbortError> {
+pub(super) fn direct_grants(
+    read: &impl Read,
+    realm: &RealmId,
+    holder: RoleHolder,
+) -> Result<Vec<EffectiveRole>, AbortError> {
     if read.level() < RoleGrants::SINCE {
         return Ok(Vec::new());
     }
@@ -46,7 +50,10 @@ pub(super) fn direct_grants(read: &impl Read, realm: &RealmId, holder: RoleHolde
 }
 
 /// Returns the roles of all groups in a realm, each with its group.
-pub(super) fn list_group_grants(read: &impl Read, realm: &RealmId) -> Result<Vec<(GroupId, EffectiveRole)>, AbortError> {
+pub(super) fn list_group_grants(
+    read: &impl Read,
+    realm: &RealmId,
+) -> Result<Vec<(GroupId, EffectiveRole)>, AbortError> {
     if read.level() < RoleGrants::SINCE {
         return Ok(Vec::new());
     }
@@ -85,14 +92,20 @@ pub fn effective_grants(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
 }
 
 /// Returns the roles that a user has through [`RoleGrants`], or will have once a membership starts.
-pub(crate) fn current_and_future_grants(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<Role>, AbortError> {
+pub(crate) fn current_and_future_grants(
+    read: &impl Read,
+    realm: &RealmId,
+    user: UserId,
+) -> Result<Vec<Role>, AbortError> {
     let mut roles: Vec<Role> =
         direct_grants(read, realm, RoleHolder::User(user))?.into_iter().map(|held| held.role).collect();
     let group_grants = list_group_grants(read, realm)?;
     if !group_grants.is_empty() {
         let user_groups: BTreeSet<GroupId> =
             group::list_memberships(read, realm, user)?.into_iter().map(|one| one.key.2).collect();
-        roles.extend(group_grants.into_iter().filter(|(group, _)| user_groups.contains(group)).map(|(_, held)| held.role));
+        roles.extend(
+            group_grants.into_iter().filter(|(group, _)| user_groups.contains(group)).map(|(_, held)| held.role),
+        );
     }
     Ok(roles)
 }
@@ -109,7 +122,11 @@ pub fn is_any_granted_to(read: &impl Read, realm: &RealmId, groups: &[GroupId]) 
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_for_user(read: &impl Read, realm: &RealmId, user: &StoredRecord<Users>) -> Result<Vec<EffectiveRole>, AbortError> {
+pub fn list_for_user(
+    read: &impl Read,
+    realm: &RealmId,
+    user: &StoredRecord<Users>,
+) -> Result<Vec<EffectiveRole>, AbortError> {
     let id = user.key.1;
     let managed = group::list_managed_by(read, realm, id)?.into_iter().map(Role::Manager);
     let mut all: Vec<EffectiveRole> = in_user_record(&user.row).chain(managed).map(EffectiveRole::permanent).collect();
@@ -131,12 +148,20 @@ pub fn groups_managed_by(read: &impl Read, realm: &RealmId, user: UserId) -> Res
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn list_for_group(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Vec<EffectiveRole>, AbortError> {
+pub(crate) fn list_for_group(
+    read: &impl Read,
+    realm: &RealmId,
+    group: GroupId,
+) -> Result<Vec<EffectiveRole>, AbortError> {
     direct_grants(read, realm, RoleHolder::Group(group))
 }
 
 /// Returns the manager roles for a group that are stored in [`RoleGrants`].
-pub(crate) fn list_manager_grants(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Vec<StoredRecord<RoleGrants>>, AbortError> {
+pub(crate) fn list_manager_grants(
+    read: &impl Read,
+    realm: &RealmId,
+    group: GroupId,
+) -> Result<Vec<StoredRecord<RoleGrants>>, AbortError> {
     if read.level() < RoleGrants::SINCE {
         return Ok(Vec::new());
     }

@@ -6,10 +6,10 @@ use serde_json::json;
 use super::any::AnyRole;
 use super::delete_grant::delete_grant;
 use super::effective::{self, direct_grants};
-use super::kind::{RoleHolder, Role};
-use super::record::{RoleGrant, RoleGrants, RolesOfHolder, RolesOfAllGroups, ManagerGrantsOfGroup};
+use super::kind::{Role, RoleHolder};
+use super::record::{ManagerGrantsOfGroup, RoleGrant, RoleGrants, RolesOfAllGroups, RolesOfHolder};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::group::{self, GroupManagerError};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::user::{self, Authority, UserStatusError};
@@ -84,7 +84,9 @@ impl ClassifiedError for RoleError {
             Self::ExtendsOwnRole => (ErrorClass::Conflict, "own-role"),
             Self::NotHeld => (ErrorClass::NotFound, "no-such-role"),
             Self::HeldThroughGroup(_) => (ErrorClass::Conflict, "held-by-group"),
-            Self::TooManyHolderRoles | Self::TooManyGroupRoles | Self::TooManyManagerGrants => (ErrorClass::Unprocessable, "too-many-roles"),
+            Self::TooManyHolderRoles | Self::TooManyGroupRoles | Self::TooManyManagerGrants => {
+                (ErrorClass::Unprocessable, "too-many-roles")
+            }
             Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
             Self::Status(error) => error.kind(),
             Self::Manager(error) => error.kind(),
@@ -162,7 +164,9 @@ pub fn grant(
             (LegacyStorage::UserRecord(authority), None) => {
                 return into_role_result(user::set_authority(tx, realm, user, authority, true, caller));
             }
-            (LegacyStorage::GroupManagers(group), None) => return into_role_result(group::add_manager(tx, realm, group, user, caller)),
+            (LegacyStorage::GroupManagers(group), None) => {
+                return into_role_result(group::add_manager(tx, realm, group, user, caller));
+            }
             (_, Some(_)) if has_permanently(tx, realm, role, user)? => return reject(RoleError::HeldPermanently),
             (_, Some(_)) => {}
         }
@@ -190,7 +194,12 @@ pub fn grant(
         RoleHolder::User(_) => "user.grant_role",
         RoleHolder::Group(_) => "group.grant_role",
     };
-    allowed.record_event(tx, event_name, &holder.to_string(), json!({ "role": role.to_string(), "ends_ms": ends_ms }))?;
+    allowed.record_event(
+        tx,
+        event_name,
+        &holder.to_string(),
+        json!({ "role": role.to_string(), "ends_ms": ends_ms }),
+    )?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -216,14 +225,18 @@ pub fn revoke(
         let is_permanent = has_permanently(tx, realm, role, user)?;
         if !is_permanent && !is_granted {
             let via_group = effective::effective_grants(tx, realm, user)?.into_iter().find(|held| held.role == role);
-            return reject(via_group.and_then(|held| held.via_group).map_or(RoleError::NotHeld, RoleError::HeldThroughGroup));
+            return reject(
+                via_group.and_then(|held| held.via_group).map_or(RoleError::NotHeld, RoleError::HeldThroughGroup),
+            );
         }
         // These calls also revoke a temporary grant of the role.
         match role.legacy_storage() {
             Some(LegacyStorage::UserRecord(authority)) => {
                 return into_role_result(user::set_authority(tx, realm, user, authority, false, caller));
             }
-            Some(LegacyStorage::GroupManagers(group)) => return into_role_result(group::remove_manager(tx, realm, group, user, caller)),
+            Some(LegacyStorage::GroupManagers(group)) => {
+                return into_role_result(group::remove_manager(tx, realm, group, user, caller));
+            }
             None => {}
         }
     } else if !is_granted {
@@ -234,18 +247,27 @@ pub fn revoke(
 }
 
 /// Returns whether a user has the role permanently, where earlier releases store it.
-pub(crate) fn has_permanently(read: &impl Read, realm: &RealmId, role: Role, person: UserId) -> Result<bool, AbortError> {
+pub(crate) fn has_permanently(
+    read: &impl Read,
+    realm: &RealmId,
+    role: Role,
+    person: UserId,
+) -> Result<bool, AbortError> {
     Ok(match role.legacy_storage() {
-        Some(LegacyStorage::UserRecord(_)) => {
-            user::get(read, realm, person)?.is_some_and(|user| effective::in_user_record(&user.row).any(|held| held == role))
-        }
+        Some(LegacyStorage::UserRecord(_)) => user::get(read, realm, person)?
+            .is_some_and(|user| effective::in_user_record(&user.row).any(|held| held == role)),
         Some(LegacyStorage::GroupManagers(group)) => group::list_managed_by(read, realm, person)?.contains(&group),
         None => false,
     })
 }
 
 /// Checks that the holder exists, and also the group that a manager role refers to.
-fn check_targets_exist(read: &impl Read, realm: &RealmId, role: Role, holder: RoleHolder) -> Result<Result<(), RoleError>, AbortError> {
+fn check_targets_exist(
+    read: &impl Read,
+    realm: &RealmId,
+    role: Role,
+    holder: RoleHolder,
+) -> Result<Result<(), RoleError>, AbortError> {
     if let RoleHolder::User(user) = holder
         && user::get(read, realm, user)?.is_none()
     {
@@ -261,7 +283,12 @@ fn check_targets_exist(read: &impl Read, realm: &RealmId, role: Role, holder: Ro
 }
 
 /// Checks that one more grant stays within the limits.
-fn check_limits(read: &impl Read, realm: &RealmId, role: Role, holder: RoleHolder) -> Result<Result<(), RoleError>, AbortError> {
+fn check_limits(
+    read: &impl Read,
+    realm: &RealmId,
+    role: Role,
+    holder: RoleHolder,
+) -> Result<Result<(), RoleError>, AbortError> {
     if read.all::<RolesOfHolder>(&(realm.clone(), holder))?.len() >= MAX_ROLES_PER_HOLDER {
         return Ok(Err(RoleError::TooManyHolderRoles));
     }

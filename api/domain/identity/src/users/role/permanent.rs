@@ -3,7 +3,7 @@
 use raft_store_core::Tx;
 
 use super::grant_and_revoke::{RoleError, grant, has_permanently, revoke};
-use super::kind::{RoleHolder, Role};
+use super::kind::{Role, RoleHolder};
 use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
 use crate::{TxResult, reject};
@@ -13,7 +13,13 @@ use crate::{TxResult, reject};
 /// # Errors
 /// Returns [`RoleError::HeldPermanently`] as the inner error if the user already has the role permanently, or else any error of
 /// [`grant`]. Nothing is written in either case.
-pub fn grant_permanently(tx: &mut Tx<'_>, realm: &RealmId, role: Role, user: UserId, caller: &Caller) -> TxResult<(), RoleError> {
+pub fn grant_permanently(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    role: Role,
+    user: UserId,
+    caller: &Caller,
+) -> TxResult<(), RoleError> {
     access::authorize(tx, realm, caller, Permission::Administer)?;
     if has_permanently(tx, realm, role, user)? {
         return reject(RoleError::HeldPermanently);

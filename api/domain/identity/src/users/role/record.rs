@@ -1,8 +1,8 @@
 //! The stored record of a role that is temporary, is held by a group, or was introduced in 0.3.
 
-use raft_store_core::{Index, IndexId, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
+use raft_store_core::{ClusterLevel, Index, IndexId, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp};
 
-use super::kind::{RoleHolder, Role};
+use super::kind::{Role, RoleHolder};
 use crate::ids::{GroupId, RealmId};
 use crate::tables;
 

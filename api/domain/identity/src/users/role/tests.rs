@@ -1,7 +1,7 @@
 //! Tests of how users get roles, and of what earlier releases see of them.
 
 use raft_store_core::apply::ApplyPosition;
-use raft_store_core::{Batch, Kv as _, ClusterLevel, Tx, TxDecision};
+use raft_store_core::{Batch, ClusterLevel, Kv as _, Tx, TxDecision};
 
 use super::*;
 use crate::group::{self, NewGroup};
@@ -53,7 +53,10 @@ fn permanent_role_is_stored_where_earlier_releases_read_it() {
         .unwrap();
     assert_eq!((row.administrator, row.reader, managed), (true, true, vec![TEAM]));
     assert_eq!(grant_role(&scene, Role::Reader, ben, Some(START.0 + 9_000)), Err(RoleError::HeldPermanently));
-    assert_eq!(revoke_role(&scene, Role::Administrator, ben), Err(RoleError::Status(UserStatusError::LastAdministrator)));
+    assert_eq!(
+        revoke_role(&scene, Role::Administrator, ben),
+        Err(RoleError::Status(UserStatusError::LastAdministrator))
+    );
     for role in [Role::Reader, Role::Manager(TEAM)] {
         revoke_role(&scene, role, ben).unwrap();
         assert_eq!(revoke_role(&scene, role, ben), Err(RoleError::NotHeld));
@@ -160,8 +163,11 @@ fn only_old_roles_are_available_until_the_upgrade_is_finalised() {
             assert_eq!(list_for_user(tx, &vo(), &user::get(tx, &vo(), BEN)?.unwrap())?.len(), 1);
             revoke(tx, &vo(), role, ben, &root()).map(|done| TxDecision::NoWrite(done.into_inner()))
         };
-        let expected =
-            if role == Role::Administrator { Err(RoleError::Status(UserStatusError::LastAdministrator)) } else { Ok(()) };
+        let expected = if role == Role::Administrator {
+            Err(RoleError::Status(UserStatusError::LastAdministrator))
+        } else {
+            Ok(())
+        };
         assert_eq!(scene.store.run(try_grant).unwrap(), expected, "{role}");
     }
 }

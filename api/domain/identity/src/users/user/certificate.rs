@@ -5,8 +5,8 @@ use x509_parser::pem::parse_x509_pem;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use super::distinguished_name::DistinguishedName;
-use super::validation::limits;
 use super::parts::{CERTIFICATE, Certificate};
+use super::validation::limits;
 
 /// The subject and issuer of a certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -105,7 +105,8 @@ impl CertificateIdentity {
     #[must_use]
     pub fn matches(&self, existing: &Certificate) -> bool {
         let same = |name: &DistinguishedName, existing: &str| {
-            name.as_str() == existing || DistinguishedName::parse(existing).is_ok_and(|existing| existing.normalised() == name.normalised())
+            name.as_str() == existing
+                || DistinguishedName::parse(existing).is_ok_and(|existing| existing.normalised() == name.normalised())
         };
         same(&self.subject, &existing.subject) && same(&self.issuer, &existing.issuer)
     }

@@ -3,13 +3,13 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::validation::InvalidUserError;
 use super::parts::Provenance;
 use super::patch::UserPatch;
-use super::record::{UserStatus, User, UserByName, UserNotBefore, Users, UsersWithEmail, email_key};
+use super::record::{User, UserByName, UserNotBefore, UserStatus, Users, UsersWithEmail, email_key};
+use super::validation::InvalidUserError;
 use crate::access::{self, Caller, Permission};
 use crate::client::Clients;
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::erasure::{self, ErasureStatus};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::password::{self, PasswordHash};
@@ -89,7 +89,9 @@ pub fn create(
     let allowed = access::authorize(tx, &realm.key, caller, permission)?;
     let key = (realm.key.clone(), new.id);
     match tx.get::<Users>(&key)? {
-        Some(existing) if existing.row.status()? == UserStatus::Deleting => return reject(CreateUserError::BeingRemoved),
+        Some(existing) if existing.row.status()? == UserStatus::Deleting => {
+            return reject(CreateUserError::BeingRemoved);
+        }
         None if !is_client(tx, &realm.key, new.id)? => {}
         _ => return reject(CreateUserError::IdInUse),
     }
@@ -133,7 +135,8 @@ pub fn create(
     }
     allowed.record_event(tx, "user.create", &new.id.to_string(), changes)?;
     // An identity source removes the memberships that it created, but these belong to the realm.
-    let membership_provenance = if new.provenance == Provenance::IdentitySource { Provenance::Provisioning } else { new.provenance };
+    let membership_provenance =
+        if new.provenance == Provenance::IdentitySource { Provenance::Provisioning } else { new.provenance };
     group::join_default_groups(tx, &realm.key, new.id, &groups, membership_provenance, &allowed)?;
     Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(key, row))))
 }
@@ -172,8 +175,11 @@ pub(super) fn find_conflict(
             return Ok(Some(TakenValue::Name));
         }
     }
-    let previous_emails: Vec<String> = before.iter().flat_map(|row| &row.emails).map(|email| fold::email(&email.value)).collect();
-    for email in row.emails.iter().map(|email| &email.value).filter(|email| !previous_emails.contains(&fold::email(email))) {
+    let previous_emails: Vec<String> =
+        before.iter().flat_map(|row| &row.emails).map(|email| fold::email(&email.value)).collect();
+    for email in
+        row.emails.iter().map(|email| &email.value).filter(|email| !previous_emails.contains(&fold::email(email)))
+    {
         let with_email = if realm.row.email_unique { with_email(email)? } else { Vec::new() };
         if find_by_name(email)?.iter().chain(&with_email).any(|other| other.key.1 != id) {
             return Ok(Some(TakenValue::Email));

@@ -2,12 +2,12 @@
 
 use raft_store_core::{AbortError, Read, StoredRecord, Table as _, TableId, Tx, TxDecision, View};
 
+use super::record::{User, UserStatus, Users, UsersBeingDeleted};
 use super::revoke_access::revoke_access;
-use super::record::{UserStatus, User, Users, UsersBeingDeleted};
 use super::update::remove_unused_email_sets;
 use super::{administrators, lookup, status};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::tables::{PERSONAL_DATA, PersonalData};
 use crate::{TxResult, erasure, reject};

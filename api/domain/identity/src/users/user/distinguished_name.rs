@@ -105,9 +105,13 @@ impl DistinguishedName {
                 let known = KEYWORDS.iter().find(|(_, oid)| *oid == id);
                 match (known, decode_string(attribute.attr_value())) {
                     (Some((keyword, _)), Some(text)) => write_attribute(&mut out, keyword, &AttributeValue::Text(text)),
-                    (Some((keyword, _)), None) => write_attribute(&mut out, keyword, &encode_der(attribute.attr_value())?),
+                    (Some((keyword, _)), None) => {
+                        write_attribute(&mut out, keyword, &encode_der(attribute.attr_value())?)
+                    }
                     // Reject an invalid attribute type here too, as parsing text would.
-                    (None, _) => write_attribute(&mut out, &canonical_keyword(&id)?, &encode_der(attribute.attr_value())?),
+                    (None, _) => {
+                        write_attribute(&mut out, &canonical_keyword(&id)?, &encode_der(attribute.attr_value())?)
+                    }
                 }
             }
         }
@@ -135,7 +139,11 @@ impl DistinguishedName {
     #[must_use]
     pub fn normalised(&self) -> Self {
         let has_der = self.0.contains("=#");
-        if has_der { Self::canonicalise(&self.0, normalise_string_tag).unwrap_or_else(|_| self.clone()) } else { self.clone() }
+        if has_der {
+            Self::canonicalise(&self.0, normalise_string_tag).unwrap_or_else(|_| self.clone())
+        } else {
+            self.clone()
+        }
     }
 }
 
@@ -192,7 +200,8 @@ fn encode_der(value: &Any<'_>) -> Result<AttributeValue, InvalidDnError> {
 
 /// Encodes an email address as certificates hold it: as an IA5 string.
 fn encode_email(text: &str) -> Result<AttributeValue, InvalidDnError> {
-    let length = u8::try_from(text.len()).ok().filter(|length| *length < 0x80 && text.is_ascii()).ok_or(InvalidDnError)?;
+    let length =
+        u8::try_from(text.len()).ok().filter(|length| *length < 0x80 && text.is_ascii()).ok_or(InvalidDnError)?;
     Ok(AttributeValue::Der(HEXLOWER.encode(&[&[0x16, length], text.as_bytes()].concat())))
 }
 
@@ -277,7 +286,11 @@ fn unescape(raw: &str) -> Result<String, InvalidDnError> {
     out.truncate(kept);
     let text = String::from_utf8(out).map_err(|_| InvalidDnError)?;
     // An escape may have introduced a character that the check of the whole name did not see.
-    if text.is_empty() || crate::text::validate(&text, 1, MAX_NAME_BYTES).is_ok() { Ok(text) } else { Err(InvalidDnError) }
+    if text.is_empty() || crate::text::validate(&text, 1, MAX_NAME_BYTES).is_ok() {
+        Ok(text)
+    } else {
+        Err(InvalidDnError)
+    }
 }
 
 fn write_attribute(out: &mut String, key: &str, value: &AttributeValue) {
@@ -320,7 +333,10 @@ mod tests {
         {
             let (_, parsed) = X509Name::from_der(name).unwrap();
             let known = name.contains(&0x55);
-            assert_eq!(DistinguishedName::from_x509(&parsed).map(|name| name.0).ok().as_deref(), known.then_some("CN=#0500"));
+            assert_eq!(
+                DistinguishedName::from_x509(&parsed).map(|name| name.0).ok().as_deref(),
+                known.then_some("CN=#0500")
+            );
         }
     }
 

@@ -7,17 +7,17 @@ use raft_store_core::backfill::{self, BackfillProgress, Backfills};
 use raft_store_core::kv::WriteOp;
 use raft_store_core::layout::{self, KeyKind};
 use raft_store_core::memory::PlainSealer;
-use raft_store_core::{Batch, Key as _, Keyspace, Kv as _, ClusterLevel, Table as _, TableId, Tx, TxDecision, View};
+use raft_store_core::{Batch, ClusterLevel, Key as _, Keyspace, Kv as _, Table as _, TableId, Tx, TxDecision, View};
 
 use super::tests::{create_user, new_user, uid};
 use super::*;
 use crate::client::registration::{ClientOwner, ClientOwners, ClientRegistration, Registrations};
 use crate::client::{Client, Clients};
-use crate::consent::{ConsentEntry, Consent, Consents};
-use crate::expiry::{ExpiryCause, ExpiryState, ExpiryStates, ExpiryStage, LifecycleSubject};
-use crate::factor::{UserFactors, SecondFactors};
+use crate::consent::{Consent, ConsentEntry, Consents};
+use crate::expiry::{ExpiryCause, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject};
+use crate::factor::{SecondFactors, UserFactors};
 use crate::grant::Grant;
-use crate::group::{GroupManagers, GroupManager, Membership, Memberships};
+use crate::group::{GroupManager, GroupManagers, Membership, Memberships};
 use crate::group_request::{GroupRequest, GroupRequests};
 use crate::ids::{GroupId, RequestId, UserId};
 use crate::last_use::{self, TimestampKey};
@@ -27,7 +27,7 @@ use crate::policy::{PolicyId, ScopePolicies, ScopePolicy};
 use crate::refresh::{RefreshFamilies, RefreshFamily};
 use crate::registration::{RegistrationRequest, RegistrationRequests};
 use crate::restore::{HeldEndDate, HeldEndDates};
-use crate::role::{RoleGrant, RoleGrants, RoleHolder, Role};
+use crate::role::{Role, RoleGrant, RoleGrants, RoleHolder};
 use crate::schedule::{ScheduledEvent, ScheduledEvents, Transition};
 use crate::session::{Session, Sessions};
 use crate::signin::{LastLogin, LastLogins};
@@ -54,8 +54,10 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
         let family = RefreshFamily { grant: Some(grant), expires_ms: u64::MAX, ..RefreshFamily::default() };
         let _ = tx.put::<RefreshFamilies>((realm(), GrantId([n; 16])), family).unwrap();
     }
-    let _ =
-        tx.put::<Consents>((realm(), user_id, id("fts")), Consent { approvals: vec![ConsentEntry::default()], exchange: None });
+    let _ = tx.put::<Consents>(
+        (realm(), user_id, id("fts")),
+        Consent { approvals: vec![ConsentEntry::default()], exchange: None },
+    );
     let policy = ScopePolicy { account: user.clone(), rule: 1, matching: 1, ..ScopePolicy::default() };
     let _ = tx.put::<ScopePolicies>((realm(), PolicyId(77)), policy).unwrap();
     let _ = tx.put::<LastLogins>((realm(), user_id), LastLogin { at_ms: 1 }).unwrap();
@@ -85,7 +87,8 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
             .put::<ClientOwners>((realm(), id("fts"), owner), ClientOwner { since_ms: 1, by_consent: false })
             .unwrap();
     }
-    let _ = tx.put::<Registrations>((realm(), id("fts")), ClientRegistration { registered_by: user, ends_ms: 0 }).unwrap();
+    let _ =
+        tx.put::<Registrations>((realm(), id("fts")), ClientRegistration { registered_by: user, ends_ms: 0 }).unwrap();
     let client = Client { status_changed_by: user_id.to_string(), ..Client::default() };
     let _ = tx.put::<Clients>((realm(), id("fts")), client).unwrap();
 }
@@ -98,7 +101,8 @@ fn tables_referring_to(fixture: &TestRealm, user_id: UserId) -> BTreeSet<TableId
             || bytes.windows(text.len()).any(|part| part == text.as_bytes())
     };
     let dump = fixture.store.kv().dump();
-    let rows = dump.iter().filter(|(space, key, _)| *space == Keyspace::State && KeyKind::from_key(key) == Some(KeyKind::Row));
+    let rows =
+        dump.iter().filter(|(space, key, _)| *space == Keyspace::State && KeyKind::from_key(key) == Some(KeyKind::Row));
     rows.filter(|(_, key, value)| has_id(key) || has_id(value))
         .filter_map(|(_, key, _)| layout::parse_id(key))
         .map(TableId)
@@ -125,7 +129,8 @@ fn deletion_leaves_only_what_the_tables_declare() {
     let left: Vec<_> = tables_referring_to(&fixture, anna).difference(&stays).copied().collect();
     assert_eq!(left, []);
     assert!(!fixture.state_contains(b"s3cret-anna"), "the audit chain has no names either");
-    let registered = fixture.store.with_view(|view| crate::client::registration::load_registration(view, &vo(), &id("fts")));
+    let registered =
+        fixture.store.with_view(|view| crate::client::registration::load_registration(view, &vo(), &id("fts")));
     assert_eq!(registered.unwrap().unwrap().registrant().unwrap(), Some(ben), "another owner answers for the client");
 }
 
@@ -172,7 +177,9 @@ fn a_deletion_does_not_wait_for_the_index_of_exchanged_tokens_and_uses_it_once_i
     };
     assert_eq!(left_without(users[0]), 2, "it ends by time");
     for late in crate::late_indexes() {
-        while fixture.store.run(|tx| backfill::run_step(tx, &late).map(TxDecision::Commit)).unwrap() != BackfillProgress::All {}
+        while fixture.store.run(|tx| backfill::run_step(tx, &late).map(TxDecision::Commit)).unwrap()
+            != BackfillProgress::All
+        {}
     }
     assert_eq!(left_without(users[1]), 1);
 }

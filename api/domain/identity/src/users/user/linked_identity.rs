@@ -6,14 +6,14 @@ use serde_json::json;
 
 use super::certificate::{CertificateError, CertificateIdentity};
 use super::create::ERASED_MESSAGE;
-use super::validation::{self, InvalidUserError, limits};
 use super::lookup;
 use super::parts::{Certificate, LinkedIdentity, Provenance, SshKey};
 use super::record::{User, UserByLinkedIdentity, Users};
-use super::ssh_key::{SshPublicKey, SshKeyError};
+use super::ssh_key::{SshKeyError, SshPublicKey};
 use super::update::write;
-use crate::access::{self, WriteAccess, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use super::validation::{self, InvalidUserError, limits};
+use crate::access::{self, Caller, Permission, WriteAccess};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::{TxResult, erasure, reject};
 
@@ -154,7 +154,8 @@ pub fn add_certificate(
     let mut row = stored.row.clone();
     let now = tx.now().0;
     let existing = row.certificates.iter_mut().find(|one| new.identity.matches(one));
-    let primary = new.primary || existing.as_ref().map_or(stored.row.certificates.is_empty(), |existing| existing.primary);
+    let primary =
+        new.primary || existing.as_ref().map_or(stored.row.certificates.is_empty(), |existing| existing.primary);
     if let Some(existing) = existing {
         existing.label.clone_from(&new.label);
         existing.primary = primary;
@@ -361,7 +362,9 @@ pub fn unlink_identity(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
     let kind = IdentityKind::from_linked_kind(identity.kind).unwrap_or(IdentityKind::OpenIdConnect);
-    unlink_with(tx, realm, id, kind, caller, |row| row.linked.retain(|one| one.identity_key() != identity.identity_key()))
+    unlink_with(tx, realm, id, kind, caller, |row| {
+        row.linked.retain(|one| one.identity_key() != identity.identity_key())
+    })
 }
 
 fn unlink_with(

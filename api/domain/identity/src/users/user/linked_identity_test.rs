@@ -1,4 +1,4 @@
-use super::tests::{find_user, create_user, new_user, uid};
+use super::tests::{create_user, find_user, new_user, uid};
 use super::*;
 use crate::testing::{TestRealm, root, vo};
 

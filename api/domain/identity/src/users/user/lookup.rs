@@ -6,7 +6,7 @@ use super::certificate::CertificateIdentity;
 use super::distinguished_name::DistinguishedName;
 use super::parts::CERTIFICATE;
 use super::record::{
-    UserStatus, User, UserByExternalId, UserByLinkedIdentity, UserByName, Users, UsersWithEmail, email_key,
+    User, UserByExternalId, UserByLinkedIdentity, UserByName, UserStatus, Users, UsersWithEmail, email_key,
 };
 use crate::ids::{RealmId, UserId};
 use crate::text::fold;
@@ -45,7 +45,11 @@ pub fn find_by_email(read: &impl Read, realm: &RealmId, email: &str) -> Result<V
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn find_by_external_id(view: &View<'_>, realm: &RealmId, id: &str) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+pub(crate) fn find_by_external_id(
+    view: &View<'_>,
+    realm: &RealmId,
+    id: &str,
+) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     view.scan_index::<UserByExternalId>(&(realm.clone(), id.to_owned()))
 }
 
@@ -64,8 +68,9 @@ pub fn find_by_identity(
     // A record holds a certificate's names either as the certificate spells them, or normalised by
     // `DistinguishedName::normalised`.
     if let (None, Some((subject, issuer))) = (&found, names) {
-        let normalise =
-            |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.normalised().into());
+        let normalise = |name: &str| {
+            DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.normalised().into())
+        };
         let (normalised_subject, normalised_issuer) = (normalise(&subject), normalise(&issuer));
         if (&normalised_subject, &normalised_issuer) != (&subject, &issuer) {
             found = read.find::<UserByLinkedIdentity>(&(realm.clone(), kind, normalised_subject, normalised_issuer))?;
@@ -106,7 +111,9 @@ pub fn find_by_subject(
             let certificates = user.row.certificates.iter();
             let identities =
                 certificates.filter_map(|one| CertificateIdentity::from_names(&one.subject, &one.issuer).ok());
-            out.extend(identities.filter(|one| one.subject.normalised() == subject.normalised()).map(|one| (user.key.1, one)));
+            out.extend(
+                identities.filter(|one| one.subject.normalised() == subject.normalised()).map(|one| (user.key.1, one)),
+            );
         }
     }
     Ok(out)

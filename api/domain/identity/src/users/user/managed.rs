@@ -1,12 +1,12 @@
 //! Protects the values that only a user's identity source may change, and lists a source's users.
 
-use raft_store_core::{AbortError, StoredRecord, DuplicateKeyError, Tx, View};
+use raft_store_core::{AbortError, DuplicateKeyError, StoredRecord, Tx, View};
 
-use super::source_link::{MEMBER, SourceLink};
 use super::parts::Provenance;
-use super::record::{UserStatus, User, UserByLinkedIdentity, Users};
+use super::record::{User, UserByLinkedIdentity, UserStatus, Users};
+use super::source_link::{MEMBER, SourceLink};
 use crate::access::Caller;
-use crate::ids::{SourceId, RealmId, UserId};
+use crate::ids::{RealmId, SourceId, UserId};
 use crate::password::Passwords;
 
 /// The error for changing a value that the user's identity source manages.
@@ -20,9 +20,15 @@ pub(crate) fn is_managed_by_other(row: &User, caller: &Caller) -> bool {
 }
 
 /// Checks that a change to these fields does not touch values that the user's identity source manages.
-pub(super) fn check_source_fields(old: &User, new: &User, changed: &[&'static str], caller: &Caller) -> Result<(), ManagedBySourceError> {
+pub(super) fn check_source_fields(
+    old: &User,
+    new: &User,
+    changed: &[&'static str],
+    caller: &Caller,
+) -> Result<(), ManagedBySourceError> {
     let Some(managed) = old.managed.as_ref().filter(|_| is_managed_by_other(old, caller)) else { return Ok(()) };
-    if let Some(field) = changed.iter().find(|field| managed.fields.iter().any(|source_field| source_field == **field)) {
+    if let Some(field) = changed.iter().find(|field| managed.fields.iter().any(|source_field| source_field == **field))
+    {
         return Err(ManagedBySourceError(field));
     }
     let mut from_source = old.attributes.iter().filter(|one| one.provenance == Provenance::IdentitySource.to_stored());
@@ -46,7 +52,11 @@ impl User {
 
 /// Returns the status that results when the caller activates or suspends a user, and records in `row` who has suspended
 /// them. The identity source and local administrators can each lift only their own suspension.
-pub(super) fn resolve_status(row: &mut User, active: bool, caller: &Caller) -> Result<UserStatus, ManagedBySourceError> {
+pub(super) fn resolve_status(
+    row: &mut User,
+    active: bool,
+    caller: &Caller,
+) -> Result<UserStatus, ManagedBySourceError> {
     let (is_local, suspended_locally) = (is_managed_by_other(row, caller), row.is_suspended_locally());
     let is_active = match &mut row.managed {
         None => active,

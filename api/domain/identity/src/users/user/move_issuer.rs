@@ -14,7 +14,8 @@ use crate::ids::{RealmId, UserId};
 use crate::{TxResult, reject};
 
 fn is_issued_by(issuer: &DistinguishedName, certificate: &Certificate) -> bool {
-    DistinguishedName::parse(&certificate.issuer).is_ok_and(|stored_issuer| stored_issuer.normalised() == issuer.normalised())
+    DistinguishedName::parse(&certificate.issuer)
+        .is_ok_and(|stored_issuer| stored_issuer.normalised() == issuer.normalised())
 }
 
 /// Counts a user's certificates from this issuer.

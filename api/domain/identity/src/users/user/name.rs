@@ -29,7 +29,8 @@ impl UserName {
         if text.len() > limits::USER_NAME * 4 || text.chars().count() > limits::USER_NAME {
             return Err(invalid("has more than 128 characters"));
         }
-        crate::text::validate(text, 1, limits::USER_NAME).map_err(|_| invalid("contains a character that is not allowed"))?;
+        crate::text::validate(text, 1, limits::USER_NAME)
+            .map_err(|_| invalid("contains a character that is not allowed"))?;
         let enforced = |text: &str| {
             let name = UsernameCasePreserved::enforce(text).map(Cow::into_owned);
             name.map_err(|_| invalid("contains a character that is not allowed"))

@@ -3,7 +3,9 @@
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 
 use super::certificate::CertificateIdentity;
-use super::linked_identity::{LinkIdentityError, NewCertificate, UnlinkIdentityError, add_certificate, remove_certificate};
+use super::linked_identity::{
+    LinkIdentityError, NewCertificate, UnlinkIdentityError, add_certificate, remove_certificate,
+};
 use super::lookup;
 use super::parts::Provenance;
 use super::record::Users;

@@ -28,7 +28,9 @@ pub fn unlink_own_login(
         (one.kind, login.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && one.issuer == login.issuer
     };
     let others = || row.linked.iter().filter(|one| one.identity_key() != login.identity_key());
-    if row.certificates.is_empty() && others().all(|one| is_sibling(&one)) && password::load_hash(tx, realm, id)?.is_none()
+    if row.certificates.is_empty()
+        && others().all(|one| is_sibling(&one))
+        && password::load_hash(tx, realm, id)?.is_none()
     {
         return reject(UnlinkOwnIdentityError::LastSignInMethod);
     }

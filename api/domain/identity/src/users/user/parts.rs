@@ -18,7 +18,8 @@ pub enum Provenance {
 }
 
 impl Provenance {
-    const ALL: [Self; 5] = [Self::Administrator, Self::SelfService, Self::Provisioning, Self::Import, Self::IdentitySource];
+    const ALL: [Self; 5] =
+        [Self::Administrator, Self::SelfService, Self::Provisioning, Self::Import, Self::IdentitySource];
 
     /// Returns the number stored in records.
     #[must_use]

@@ -1,9 +1,11 @@
 //! Changes to a user's record.
 
-use super::validation::{self, InvalidUserError, limits};
 use super::name::UserName;
-use super::parts::{PostalAddress, Attribute, Email, EnterpriseAttributes, Label, NameParts, Phone, Photo, Provenance, ExternalRole};
+use super::parts::{
+    Attribute, Email, EnterpriseAttributes, ExternalRole, Label, NameParts, Phone, Photo, PostalAddress, Provenance,
+};
 use super::record::User;
+use super::validation::{self, InvalidUserError, limits};
 use crate::access::Permission;
 use crate::ids::UserId;
 use crate::realm::Realm;
@@ -49,7 +51,12 @@ pub struct UserPatch {
     pub birthdate: Option<String>,
 }
 
-fn set_text(target: &mut String, new_value: Option<&String>, field: &'static str, max: usize) -> Result<(), InvalidUserError> {
+fn set_text(
+    target: &mut String,
+    new_value: Option<&String>,
+    field: &'static str,
+    max: usize,
+) -> Result<(), InvalidUserError> {
     if let Some(value) = new_value {
         validation::check_text(field, value, max)?;
         *target = validation::to_nfc(value);
@@ -160,7 +167,8 @@ impl UserPatch {
             row.emails = merge_emails(&row.emails, validation::check_emails(emails)?, provenance);
         }
         if let Some(attributes) = &self.attributes {
-            row.attributes = merge_attributes(&row.attributes, validation::validate_attributes(attributes)?, provenance);
+            row.attributes =
+                merge_attributes(&row.attributes, validation::validate_attributes(attributes)?, provenance);
         }
         if let Some(service_account) = self.service_account {
             row.service_account = service_account;

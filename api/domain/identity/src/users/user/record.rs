@@ -1,14 +1,17 @@
 //! The stored record of a user.
 
 use aws_lc_rs::digest::{SHA256, digest};
-use raft_store_core::{AbortError, Index, IndexId, Marker, MarkerId, RecordSet, SetId, Table, TableId, SetAccessPath, UniqueIndex};
+use raft_store_core::{
+    AbortError, Index, IndexId, Marker, MarkerId, RecordSet, SetAccessPath, SetId, Table, TableId, UniqueIndex,
+};
 
+use super::parts::{
+    Attribute, Certificate, Email, EnterpriseAttributes, ExternalRole, Label, LinkedIdentity, NameParts, Phone, Photo,
+    PostalAddress, SshKey,
+};
 use super::similar_names::UsersByFullName;
 use super::source_link::SourceLink;
-use super::parts::{
-    PostalAddress, Attribute, Certificate, Email, EnterpriseAttributes, Label, LinkedIdentity, NameParts, Phone, Photo, ExternalRole, SshKey,
-};
-use crate::ids::{SourceId, RealmId, UserId};
+use crate::ids::{RealmId, SourceId, UserId};
 use crate::tables;
 use crate::text::fold;
 

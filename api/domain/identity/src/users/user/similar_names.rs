@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read as _, StoredRecord, View};
+use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read as _, StoredRecord, View};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
-use super::validation::is_assigned;
 use super::parts::NameParts;
-use super::record::{UserStatus, User, Users};
+use super::record::{User, UserStatus, Users};
+use super::validation::is_assigned;
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 use crate::text::fold;
@@ -57,7 +57,12 @@ impl Index for UsersByFullName {
 ///
 /// # Errors
 /// When storage fails.
-pub fn find_by_similar_name(view: &View<'_>, realm: &RealmId, name: &NameParts, limit: usize) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+pub fn find_by_similar_name(
+    view: &View<'_>,
+    realm: &RealmId,
+    name: &NameParts,
+    limit: usize,
+) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     let mut found: Vec<StoredRecord<Users>> = Vec::new();
     if view.level() < UsersByFullName::SINCE {
         return Ok(found);

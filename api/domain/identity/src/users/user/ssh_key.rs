@@ -61,13 +61,18 @@ impl SshPublicKey {
         let mut parts = text.splitn(3, ' ');
         let (Some(kind), Some(encoded)) = (parts.next(), parts.next()) else { return Err(SshKeyError::InvalidFormat) };
         if !SUPPORTED_TYPES.contains(&kind) {
-            return Err(if looks_like_key_type(kind) { SshKeyError::UnsupportedType } else { SshKeyError::InvalidFormat });
+            return Err(if looks_like_key_type(kind) {
+                SshKeyError::UnsupportedType
+            } else {
+                SshKeyError::InvalidFormat
+            });
         }
         // The comment is free text and is dropped, but a second key in it would be a mistake.
         if parts.next().is_some_and(|comment| comment.split(' ').any(|word| SUPPORTED_TYPES.contains(&word))) {
             return Err(SshKeyError::InvalidFormat);
         }
-        let blob = BASE64_STANDARD.decode(encoded).ok().filter(|blob| !blob.is_empty()).ok_or(SshKeyError::InvalidFormat)?;
+        let blob =
+            BASE64_STANDARD.decode(encoded).ok().filter(|blob| !blob.is_empty()).ok_or(SshKeyError::InvalidFormat)?;
         validate_blob(kind, &blob)?;
         let fingerprint = BASE64_STANDARD_NO_PAD.encode(digest(&SHA256, &blob));
         Ok(Self { text: format!("{kind} {encoded}"), fingerprint })
@@ -255,7 +260,11 @@ mod tests {
             let (parsed, comment) = SshPublicKey::parse_pasted(&pasted).unwrap();
             assert_eq!((parsed.as_str(), comment.as_str()), (key.as_str(), "alice@laptop"));
         }
-        assert_eq!(SshPublicKey::parse_pasted(&format!("{key}\n{key}")), Err(SshKeyError::InvalidFormat), "one at a time");
+        assert_eq!(
+            SshPublicKey::parse_pasted(&format!("{key}\n{key}")),
+            Err(SshKeyError::InvalidFormat),
+            "one at a time"
+        );
         for private in ["-----BEGIN OPENSSH PRIVATE KEY-----\nb3BlbnNza\n", "PuTTY-User-Key-File-3: ssh-ed25519\n"] {
             assert_eq!(SshPublicKey::parse_pasted(private), Err(SshKeyError::PrivateKey));
         }

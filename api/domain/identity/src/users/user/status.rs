@@ -3,14 +3,14 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::revoke_access::revoke_access;
 use super::managed::{self, ManagedBySourceError};
-use super::record::{UserStatus, User, Users};
+use super::record::{User, UserStatus, Users};
+use super::revoke_access::revoke_access;
 use super::{administrators, lookup, update};
-use crate::access::{self, WriteAccess, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::access::{self, Caller, Permission, WriteAccess};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
-use crate::role::{self, RoleHolder, Role};
+use crate::role::{self, Role, RoleHolder};
 use crate::{TxResult, expiry, reject};
 
 /// An error from changing a user's status, end time or authority.

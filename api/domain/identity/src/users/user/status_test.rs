@@ -1,6 +1,6 @@
 use raft_store_core::{Read, Timestamp, TxDecision};
 
-use super::tests::{update_user, find_user, create_user, new_user, uid};
+use super::tests::{create_user, find_user, new_user, uid, update_user};
 use super::*;
 use crate::group::{self, NewGroup};
 use crate::ids::GroupId;
@@ -241,7 +241,9 @@ fn job_removes_the_records_of_a_deleted_user() {
         let id = GroupId([n + 1; 16]);
         let new = NewGroup { id, name: format!("g{n}"), ..NewGroup::default() };
         fixture.transact(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
-        fixture.transact(|tx| group::add_member(tx, &vo(), uid(1), id, None, Provenance::Administrator, &root())).unwrap();
+        fixture
+            .transact(|tx| group::add_member(tx, &vo(), uid(1), id, None, Provenance::Administrator, &root()))
+            .unwrap();
         fixture.transact(|tx| group::add_manager(tx, &vo(), id, uid(1), &root())).unwrap();
     }
     delete_user(&fixture, 1).unwrap();

@@ -62,7 +62,11 @@ fn user_is_found_by_id_name_and_email() {
     assert_eq!(alice.row.status().unwrap(), UserStatus::Active);
     assert_eq!((alice.row.created_ms, alice.row.modified_ms), (START.0, START.0));
     for name in ["alice", "ALICE", "ａｌｉｃｅ"] {
-        assert_eq!(fixture.store.with_view(|view| find_by_name(view, &vo(), name)).unwrap().as_ref(), Some(&alice), "{name}");
+        assert_eq!(
+            fixture.store.with_view(|view| find_by_name(view, &vo(), name)).unwrap().as_ref(),
+            Some(&alice),
+            "{name}"
+        );
     }
     let by_address = fixture.store.with_view(|view| find_by_email(view, &vo(), "alice@EXAMPLE.ORG")).unwrap();
     assert_eq!(by_address, [alice]);
@@ -98,7 +102,10 @@ fn own_name_and_email_do_not_conflict() {
     let fixture = TestRealm::new();
     create_user(&fixture, &new_user(1, "alice@example.org", &["alice@example.org"])).unwrap();
     assert_eq!(update_user(&fixture, 1, &rename_patch("ALICE@example.org")).unwrap().user_name, "ALICE@example.org");
-    assert_eq!(update_user(&fixture, 1, &emails_patch(&["Alice@example.org"])).unwrap().emails[0].value, "Alice@example.org");
+    assert_eq!(
+        update_user(&fixture, 1, &emails_patch(&["Alice@example.org"])).unwrap().emails[0].value,
+        "Alice@example.org"
+    );
     update_user(&fixture, 1, &rename_patch("alice")).unwrap();
     create_user(&fixture, &new_user(2, "bob", &[])).unwrap();
     assert_eq!(update_user(&fixture, 2, &rename_patch("alice@example.org")), Err(UpdateUserError::NameTaken));
@@ -134,8 +141,8 @@ fn only_one_of_two_concurrent_creations_with_the_same_name_or_email_succeeds() {
         (new_user(1, "alice", &[]), new_user(1, "bob", &[]), true),
         (new_user(1, "alice", &["a@example.org"]), new_user(2, "bob", &["b@example.org"]), false),
     ] {
-        let conflicts =
-            fixture.has_conflict(|tx| create(tx, &realm, &one, None, &root()), |tx| create(tx, &realm, &other, None, &root()));
+        let conflicts = fixture
+            .has_conflict(|tx| create(tx, &realm, &one, None, &root()), |tx| create(tx, &realm, &other, None, &root()));
         assert_eq!(conflicts, conflict, "{:?} {:?}", one.fields.user_name, other.fields.user_name);
     }
 }
@@ -195,8 +202,14 @@ fn invalid_fields_are_rejected_by_name() {
         ("displayName", UserPatch { display_name: some(" a"), ..patch() }),
         ("displayName", UserPatch { display_name: Some("a".to_owned() + &"\u{301}".repeat(1000)), ..patch() }),
         ("nickName", UserPatch { nick_name: some("a\u{200b}"), ..patch() }),
-        ("name.givenName", UserPatch { name: Some(NameParts { given: "a\nb".into(), ..NameParts::default() }), ..patch() }),
-        ("name.familyName", UserPatch { name: Some(NameParts { family: long.clone(), ..NameParts::default() }), ..patch() }),
+        (
+            "name.givenName",
+            UserPatch { name: Some(NameParts { given: "a\nb".into(), ..NameParts::default() }), ..patch() },
+        ),
+        (
+            "name.familyName",
+            UserPatch { name: Some(NameParts { family: long.clone(), ..NameParts::default() }), ..patch() },
+        ),
         ("profileUrl", UserPatch { profile_url: some("javascript:alert(1)"), ..patch() }),
         ("website", UserPatch { website: some("alice.example"), ..patch() }),
         ("birthdate", UserPatch { birthdate: some("31.12.2000"), ..patch() }),

@@ -4,14 +4,14 @@ use raft_store_core::{AbortError, Read, Revision, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::create::{ERASED_MESSAGE, TakenValue, find_conflict};
-use super::validation::InvalidUserError;
 use super::managed::{self, ManagedBySourceError};
 use super::parts::{Attribute, Label, Provenance};
 use super::patch::{UserPatch, changed_fields};
-use super::record::{UserStatus, User, Users, UsersWithEmail, email_key};
+use super::record::{User, UserStatus, Users, UsersWithEmail, email_key};
+use super::validation::InvalidUserError;
 use super::{administrators, lookup, status};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{RealmId, UserId};
 use crate::realm::Realms;
 use crate::text::fold;
@@ -139,7 +139,11 @@ pub fn update(
 }
 
 /// Writes a changed record. Returns `None` if another user has one of its unique keys.
-pub(super) fn write(tx: &mut Tx<'_>, key: (RealmId, UserId), mut row: User) -> Result<Option<StoredRecord<Users>>, AbortError> {
+pub(super) fn write(
+    tx: &mut Tx<'_>,
+    key: (RealmId, UserId),
+    mut row: User,
+) -> Result<Option<StoredRecord<Users>>, AbortError> {
     row.modified_ms = tx.now().0;
     Ok(match tx.put::<Users>(key.clone(), row.clone())? {
         Ok(()) => Some(StoredRecord::uncommitted(key, row)),

@@ -4,8 +4,10 @@ use precis_core::{FreeformClass, StringClass};
 use time::{Date, Month};
 use unicode_normalization::UnicodeNormalization;
 
-use super::parts::{PostalAddress, Attribute, Email, EnterpriseAttributes, Label, NameParts, Phone, Photo, ExternalRole};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use super::parts::{
+    Attribute, Email, EnterpriseAttributes, ExternalRole, Label, NameParts, Phone, Photo, PostalAddress,
+};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::text::{self, InvalidTextError, fold};
 
 /// The limits on a user's record.
@@ -258,7 +260,10 @@ pub(super) const ENTITLEMENTS: RoleFieldNames = RoleFieldNames {
     display: "entitlements.display",
 };
 
-pub(super) fn check_roles(names: &RoleFieldNames, roles: &[ExternalRole]) -> Result<Vec<ExternalRole>, InvalidUserError> {
+pub(super) fn check_roles(
+    names: &RoleFieldNames,
+    roles: &[ExternalRole],
+) -> Result<Vec<ExternalRole>, InvalidUserError> {
     check_count(names.list, roles, limits::ROLES)?;
     check_single_primary(names.list, roles.iter().map(|role| role.primary))?;
     for role in roles {
@@ -274,7 +279,9 @@ pub(super) fn check_roles(names: &RoleFieldNames, roles: &[ExternalRole]) -> Res
 }
 
 /// Validates a user's enterprise attributes. Returns `None` if all of them are empty.
-pub(super) fn check_enterprise(enterprise: &EnterpriseAttributes) -> Result<Option<EnterpriseAttributes>, InvalidUserError> {
+pub(super) fn check_enterprise(
+    enterprise: &EnterpriseAttributes,
+) -> Result<Option<EnterpriseAttributes>, InvalidUserError> {
     let part = |field, value: &String| check_text(field, value, limits::TEXT).map(|()| to_nfc(value));
     let enterprise = EnterpriseAttributes {
         employee_number: part("employeeNumber", &enterprise.employee_number)?,
@@ -309,7 +316,10 @@ pub(crate) fn validate_attributes(attributes: &[Attribute]) -> Result<Vec<Attrib
     check_count("attributes", attributes, limits::ATTRIBUTES)?;
     for attribute in attributes {
         if !is_attribute_name(&attribute.name) {
-            return invalid("attributes.name", "must start with a letter and contain only letters, digits, '-', '_' and '.'");
+            return invalid(
+                "attributes.name",
+                "must start with a letter and contain only letters, digits, '-', '_' and '.'",
+            );
         }
         check_text("attributes.value", &attribute.value, limits::ATTRIBUTE_VALUE)?;
     }
@@ -325,7 +335,10 @@ pub(crate) fn validate_labels(labels: &[Label]) -> Result<Vec<Label>, InvalidUse
             return invalid("labels.prefix", "must have the form of a domain name");
         }
         if !is_attribute_name(&label.name) {
-            return invalid("labels.name", "must start with a letter and contain only letters, digits, '-', '_' and '.'");
+            return invalid(
+                "labels.name",
+                "must start with a letter and contain only letters, digits, '-', '_' and '.'",
+            );
         }
         check_text("labels.value", &label.value, limits::LABEL_VALUE)?;
     }

@@ -9,12 +9,14 @@ use woad_admin_api::Secret;
 use woad_admin_api::configuration::ItemFields;
 use woad_http::Problem;
 use woad_identity::ClientId;
-use woad_identity::client::{self, ClientPatch, ClientSecret, MIN_SECRET_CHARS, MAX_PAGE, NewClient, RevocationScope};
+use woad_identity::client::{self, ClientPatch, ClientSecret, MAX_PAGE, MIN_SECRET_CHARS, NewClient, RevocationScope};
 use woad_identity::step::TransactionStep as _;
 
 use super::NamePage;
 use crate::call::bad_request;
-use crate::configuration::item::{ConfigContext, StoredItem, ConfigResult, WriteReport, to_all_fields, to_non_empty_fields, parse_fields, zero_value};
+use crate::configuration::item::{
+    ConfigContext, ConfigResult, StoredItem, WriteReport, parse_fields, to_all_fields, to_non_empty_fields, zero_value,
+};
 
 const SECRET: &str = "secret";
 /// Only the values extracted from the SAML metadata are stored, so it is handled like a secret.
@@ -38,7 +40,11 @@ fn parse_id(name: &str) -> Result<ClientId, Problem> {
 
 pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, after: Option<&str>) -> ConfigResult<NamePage> {
     let page = context.authorize_read(view)?.clients(after.map(parse_id).transpose()?.as_ref(), MAX_PAGE)?;
-    let names = page.iter().filter(|stored_client| !stored_client.row.dynamically_registered).map(|stored_client| stored_client.key.1.to_string()).collect();
+    let names = page
+        .iter()
+        .filter(|stored_client| !stored_client.row.dynamically_registered)
+        .map(|stored_client| stored_client.key.1.to_string())
+        .collect();
     Ok((names, page.last().filter(|_| page.len() == MAX_PAGE).map(|last| last.key.1.to_string())))
 }
 
@@ -55,10 +61,16 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
 }
 
 /// Builds a patch of the fields that differ. An omitted field is unset.
-fn build_patch(desired: &ItemFields, old: Option<&StoredItem>, metadata: Option<&Secret>) -> Result<ClientPatch, Problem> {
+fn build_patch(
+    desired: &ItemFields,
+    old: Option<&StoredItem>,
+    metadata: Option<&Secret>,
+) -> Result<ClientPatch, Problem> {
     let (mut all, stored) = (desired.clone(), old.map(|old| old.fields.clone()).unwrap_or_default());
     if let Some(field) = [SECRET, METADATA].into_iter().find(|field| all.contains_key(*field)) {
-        return Err(bad_request(format!("{field}: must be given by reference, as {{file: PATH}} or {{env: VARIABLE}}")));
+        return Err(bad_request(format!(
+            "{field}: must be given by reference, as {{file: PATH}} or {{env: VARIABLE}}"
+        )));
     }
     if let Some(field) = OWNER_FIELDS.into_iter().find(|field| all.contains_key(*field)) {
         return Err(bad_request(format!("{field}: a file cannot set it; use woadctl client update")));
@@ -89,11 +101,16 @@ pub(super) fn write(
     if let Some(other) = secrets.keys().find(|field| ![SECRET, METADATA].contains(&field.as_str())) {
         return Err(bad_request(format!("{other}: only {SECRET} and {METADATA} can be given by reference")).into());
     }
-    let (id, realm, caller, mut written) = (parse_id(name)?, context.load_realm(tx)?, &context.caller, WriteReport::default());
-    let invalid_secret = || bad_request(format!("{SECRET}: must be {MIN_SECRET_CHARS} to 512 printable ASCII characters"));
-    let secret = secrets.get(SECRET).map(|text| ClientSecret::from_existing(&text.0).ok_or_else(invalid_secret)).transpose()?;
-    let disabled =
-        desired.get(DISABLED).map_or(Some(false), Value::as_bool).ok_or_else(|| bad_request("disabled: must be true or false"))?;
+    let (id, realm, caller, mut written) =
+        (parse_id(name)?, context.load_realm(tx)?, &context.caller, WriteReport::default());
+    let invalid_secret =
+        || bad_request(format!("{SECRET}: must be {MIN_SECRET_CHARS} to 512 printable ASCII characters"));
+    let secret =
+        secrets.get(SECRET).map(|text| ClientSecret::from_existing(&text.0).ok_or_else(invalid_secret)).transpose()?;
+    let disabled = desired
+        .get(DISABLED)
+        .map_or(Some(false), Value::as_bool)
+        .ok_or_else(|| bad_request("disabled: must be true or false"))?;
     let mut fields = build_patch(desired, old, secrets.get(METADATA))?;
     // Files from release 0.3 lack this field, and applying them must not remove roles from a client's tokens.
     if !desired.contains_key("role_audiences")
@@ -103,7 +120,13 @@ pub(super) fn write(
     }
     crate::clients::validate_redirect_uris(&fields)?;
     let application = |tx: &Tx<'_>| {
-        ConfigResult::Ok(context.authorize_read(tx)?.client(&id)?.and_then(|stored_client| stored_client.row.saml).map(|saml| saml.application))
+        ConfigResult::Ok(
+            context
+                .authorize_read(tx)?
+                .client(&id)?
+                .and_then(|stored_client| stored_client.row.saml)
+                .map(|saml| saml.application),
+        )
     };
     let before = application(tx)?;
     if old.is_some() {

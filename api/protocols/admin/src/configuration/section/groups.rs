@@ -13,7 +13,7 @@ use woad_identity::step::TransactionStep as _;
 
 use super::{GROUP_NAME, NamePage};
 use crate::call::{bad_request, not_found};
-use crate::configuration::item::{ConfigContext, StoredItem, ConfigResult, to_non_empty_fields, parse_fields};
+use crate::configuration::item::{ConfigContext, ConfigResult, StoredItem, parse_fields, to_non_empty_fields};
 use crate::users::{to_api_part, to_record_parts};
 
 const PAGE_SIZE: usize = 200;
@@ -30,8 +30,10 @@ struct GroupConfig {
 }
 
 pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, after: Option<&str>) -> ConfigResult<NamePage> {
-    let (access, after) =
-        (context.authorize_read(view)?, after.map(GroupId::parse).transpose().map_err(|_| bad_request("after: not a group id"))?);
+    let (access, after) = (
+        context.authorize_read(view)?,
+        after.map(GroupId::parse).transpose().map_err(|_| bad_request("after: not a group id"))?,
+    );
     let (page, mut names) = (access.groups(after, PAGE_SIZE)?, Vec::new());
     for group in page.iter().filter(|group| group.row.source.is_empty()) {
         names.extend(access.full_name(group.key.1)?);
@@ -64,7 +66,11 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
 }
 
 /// Reads the group that `renamed_from` specifies, and adds its current name to the fields.
-pub(super) fn read_renamed(state: &impl Read, context: &ConfigContext, desired: &ItemFields) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read_renamed(
+    state: &impl Read,
+    context: &ConfigContext,
+    desired: &ItemFields,
+) -> ConfigResult<Option<StoredItem>> {
     let Some(old_name) = parse_fields::<GroupConfig>(desired)?.renamed_from else { return Ok(None) };
     let access = context.authorize_read(state)?;
     let Some(stored) = access.group_by_full_name(old_name.trim_start_matches('/'))? else { return Ok(None) };
@@ -76,7 +82,11 @@ pub(super) fn read_renamed(state: &impl Read, context: &ConfigContext, desired: 
 }
 
 /// Splits a full name into the parent's ID and the leaf name.
-fn split_full_name<'a>(tx: &Tx<'_>, context: &ConfigContext, name: &'a str) -> ConfigResult<(Option<GroupId>, &'a str)> {
+fn split_full_name<'a>(
+    tx: &Tx<'_>,
+    context: &ConfigContext,
+    name: &'a str,
+) -> ConfigResult<(Option<GroupId>, &'a str)> {
     let Some((parent_name, leaf)) = name.rsplit_once('/') else { return Ok((None, name)) };
     let found = context.authorize_read(tx)?.group_by_full_name(parent_name)?;
     Ok((Some(found.ok_or_else(|| not_found(&format!("group: {parent_name}"), "no-such-group"))?.key.1), leaf))
@@ -86,8 +96,11 @@ fn split_full_name<'a>(tx: &Tx<'_>, context: &ConfigContext, name: &'a str) -> C
 /// under the other.
 fn validate_spelling(tx: &Tx<'_>, context: &ConfigContext, name: &str) -> ConfigResult<()> {
     let access = context.authorize_read(tx)?;
-    let stored_name = access.group_by_full_name(name)?.map(|group| access.full_name(group.key.1)).transpose()?.flatten();
-    stored_name.filter(|stored_name| stored_name != name).map_or(Ok(()), |stored_name| Err(bad_request(format!("This group is called {stored_name}")).into()))
+    let stored_name =
+        access.group_by_full_name(name)?.map(|group| access.full_name(group.key.1)).transpose()?.flatten();
+    stored_name
+        .filter(|stored_name| stored_name != name)
+        .map_or(Ok(()), |stored_name| Err(bad_request(format!("This group is called {stored_name}")).into()))
 }
 
 fn rename(tx: &mut Tx<'_>, context: &ConfigContext, id: GroupId, (old_name, name): (&str, &str)) -> ConfigResult<()> {

@@ -4,28 +4,36 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{Freshness, Read, Tx};
 use serde_json::Value;
-use woad_admin_api::configuration::{ItemFields, DesiredItem};
+use woad_admin_api::configuration::{DesiredItem, ItemFields};
 use woad_connectors::{SourceRequestContext, with_generated_key};
 use woad_http::Problem;
 use woad_identity::SourceId;
 use woad_identity::step::{self, TransactionStep as _};
-use woad_identity_sources::setting::{self, PRESETS, SourcePreset, SETTINGS, SourceSetting, SettingType};
+use woad_identity_sources::setting::{self, PRESETS, SETTINGS, SettingType, SourcePreset, SourceSetting};
 use woad_identity_sources::{SourceChange, SourceConfig};
 use zeroize::Zeroizing;
 
 use crate::call::bad_request;
-use crate::configuration::item::{ConfigContext, StoredItem, ConfigResult, WriteReport};
+use crate::configuration::item::{ConfigContext, ConfigResult, StoredItem, WriteReport};
 
 const PRESET: &str = "preset";
 const FEDERATED: &str = "openid-federation";
 
 fn parse_id(name: &str) -> Result<SourceId, Problem> {
-    SourceId::parse(name)
-        .map_err(|_| bad_request("An ID must be at most 32 lower-case letters, digits and inner hyphens, and must not be local or new"))
+    SourceId::parse(name).map_err(|_| {
+        bad_request(
+            "An ID must be at most 32 lower-case letters, digits and inner hyphens, and must not be local or new",
+        )
+    })
 }
 
 fn find_preset(name: &str) -> Result<&'static SourcePreset, Problem> {
-    let unknown_preset = || bad_request(format!("{PRESET}: must be one of {}", PRESETS.iter().map(|entry| entry.id).collect::<Vec<_>>().join(", ")));
+    let unknown_preset = || {
+        bad_request(format!(
+            "{PRESET}: must be one of {}",
+            PRESETS.iter().map(|entry| entry.id).collect::<Vec<_>>().join(", ")
+        ))
+    };
     PRESETS.iter().find(|entry| entry.id.eq_ignore_ascii_case(name)).ok_or_else(unknown_preset)
 }
 
@@ -40,7 +48,10 @@ fn default_value<'a>(preset: &'static SourcePreset, id: &'a str, definition: &'s
 }
 
 fn non_secret_settings(preset: &'static SourcePreset) -> impl Iterator<Item = &'static SourceSetting> {
-    SETTINGS.iter().copied().filter(|entry| entry.kinds.contains(&preset.kind) && entry.value_type != SettingType::Secret)
+    SETTINGS
+        .iter()
+        .copied()
+        .filter(|entry| entry.kinds.contains(&preset.kind) && entry.value_type != SettingType::Secret)
 }
 
 pub(super) fn list_names(read: &impl Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
@@ -51,7 +62,9 @@ pub(super) fn list_names(read: &impl Read, context: &ConfigContext) -> ConfigRes
 }
 
 pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
-    let Some(status) = woad_identity_sources::find_source_view(read, &context.load_realm(read)?, &parse_id(name)?, &context.caller)? else {
+    let Some(status) =
+        woad_identity_sources::find_source_view(read, &context.load_realm(read)?, &parse_id(name)?, &context.caller)?
+    else {
         return Ok(None);
     };
     let preset = find_preset(match status.kind {
@@ -80,7 +93,9 @@ fn build_values(
 ) -> Result<BTreeMap<String, Option<Zeroizing<String>>>, Problem> {
     let mut all = BTreeMap::new();
     // A federation member is its own client, with an ID that is filled in when the source is created.
-    for entry in non_secret_settings(preset).filter(|entry| preset.id != FEDERATED || entry.name != setting::CLIENT_ID.name) {
+    for entry in
+        non_secret_settings(preset).filter(|entry| preset.id != FEDERATED || entry.name != setting::CLIENT_ID.name)
+    {
         let value = default_value(preset, &desired.name, entry);
         all.insert(entry.name.to_owned(), (value != entry.default).then(|| value.to_owned().into()));
     }
@@ -104,13 +119,19 @@ fn build_values(
 /// Builds the change that gives the identity source its desired state, including the key that a new source needs.
 pub(super) async fn build_change(context: &ConfigContext, desired: &DesiredItem) -> Result<SourceChange, Problem> {
     let Some(fields) = &desired.fields else { return Ok(SourceChange::default()) };
-    let (preset, request) = (find_preset(fields.get(PRESET).and_then(Value::as_str).unwrap_or_default())?, context.renewed_request());
+    let (preset, request) =
+        (find_preset(fields.get(PRESET).and_then(Value::as_str).unwrap_or_default())?, context.renewed_request());
     let stored = context
         .services
         .store
         .view(&request, Freshness::Linearizable, |view| step::split_abort(read(view, context, &desired.name)));
     let stored = stored.await?.value?.and_then(|mut old| old.fields.remove(PRESET));
-    if stored.as_ref().and_then(Value::as_str).map(self::find_preset).transpose()?.is_some_and(|old| old.kind != preset.kind)
+    if stored
+        .as_ref()
+        .and_then(Value::as_str)
+        .map(self::find_preset)
+        .transpose()?
+        .is_some_and(|old| old.kind != preset.kind)
     {
         return Err(bad_request(format!("{PRESET}: the kind of an identity source cannot be changed")));
     }
@@ -119,25 +140,40 @@ pub(super) async fn build_change(context: &ConfigContext, desired: &DesiredItem)
         values: build_values(preset, desired, fields)?,
         if_revision: None,
     };
-    Ok(with_generated_key(&SourceRequestContext { services: &context.services, request, caller: context.caller.clone() }, &context.realm, change)
-        .await?)
+    Ok(with_generated_key(
+        &SourceRequestContext { services: &context.services, request, caller: context.caller.clone() },
+        &context.realm,
+        change,
+    )
+    .await?)
 }
 
 /// Rejects resetting `group_parent` by omission while that group exists, for example after it was renamed. The source
 /// would create a second tree, and its users would lose the roles and denials of the first.
-pub(super) fn validate_group_parent(tx: &Tx<'_>, context: &ConfigContext, desired: &ItemFields, old: Option<&StoredItem>) -> ConfigResult<()> {
+pub(super) fn validate_group_parent(
+    tx: &Tx<'_>,
+    context: &ConfigContext,
+    desired: &ItemFields,
+    old: Option<&StoredItem>,
+) -> ConfigResult<()> {
     let field = setting::GROUP_PARENT.name;
     if let Some(parent) = old.filter(|_| !desired.contains_key(field)).and_then(|old| old.fields.get(field)?.as_str())
         && context.authorize_read(tx)?.group_by_full_name(parent)?.is_some()
     {
-        return Err(
-            bad_request(format!("Its groups are below {parent}: add `{field}: {parent}`, or specify another parent")).into()
-        );
+        return Err(bad_request(format!(
+            "Its groups are below {parent}: add `{field}: {parent}`, or specify another parent"
+        ))
+        .into());
     }
     Ok(())
 }
 
-pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, name: &str, change: &SourceChange) -> ConfigResult<WriteReport> {
+pub(super) fn write(
+    tx: &mut Tx<'_>,
+    context: &ConfigContext,
+    name: &str,
+    change: &SourceChange,
+) -> ConfigResult<WriteReport> {
     let id = parse_id(name)?;
     let before = SourceConfig::load(tx, &context.realm, &id)?;
     woad_identity_sources::save(tx, (&context.realm, &id), change, &context.caller).into_result()?;

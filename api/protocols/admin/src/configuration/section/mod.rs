@@ -9,11 +9,11 @@ mod roles;
 mod scopes;
 
 use raft_store_core::{Read, Tx, View};
-use woad_admin_api::configuration::{SectionFormat, ConfigSection, DesiredItem};
+use woad_admin_api::configuration::{ConfigSection, DesiredItem, SectionFormat};
 use woad_http::Problem;
 use woad_identity_sources::SourceChange;
 
-use super::item::{ConfigContext, StoredItem, ConfigResult, WriteReport};
+use super::item::{ConfigContext, ConfigResult, StoredItem, WriteReport};
 use crate::call::bad_request;
 
 /// The field under which a plan shows a group's old and new name.
@@ -32,10 +32,22 @@ pub(super) struct PreparedInput {
 pub(super) async fn prepare(context: &ConfigContext, desired: &DesiredItem) -> Result<PreparedInput, Problem> {
     let random = context.services.random().map_err(woad_http::UnavailableError::from)?;
     let is_source = desired.section == ConfigSection::IdentityManagers;
-    Ok(PreparedInput { random, source_change: if is_source { identity_sources::build_change(context, desired).await? } else { SourceChange::default() } })
+    Ok(PreparedInput {
+        random,
+        source_change: if is_source {
+            identity_sources::build_change(context, desired).await?
+        } else {
+            SourceChange::default()
+        },
+    })
 }
 
-pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, section: ConfigSection, after: Option<&str>) -> ConfigResult<NamePage> {
+pub(super) fn list_names(
+    view: &View<'_>,
+    context: &ConfigContext,
+    section: ConfigSection,
+    after: Option<&str>,
+) -> ConfigResult<NamePage> {
     let all = match section {
         ConfigSection::Groups => return groups::list_names(view, context, after),
         ConfigSection::Clients => return clients::list_names(view, context, after),
@@ -60,7 +72,12 @@ pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, section: Conf
     Ok((page, next))
 }
 
-pub(super) fn read(read: &impl Read, context: &ConfigContext, section: ConfigSection, name: &str) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read(
+    read: &impl Read,
+    context: &ConfigContext,
+    section: ConfigSection,
+    name: &str,
+) -> ConfigResult<Option<StoredItem>> {
     match section {
         ConfigSection::Realm => realm::read(read, context).map(Some),
         ConfigSection::Settings => realm::read_settings(read, context).map(Some),
@@ -78,17 +95,29 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, section: ConfigSec
 
 /// Reads the stored item that a desired item replaces. For a group that is being renamed, the stored item has a
 /// different name.
-pub(super) fn read_existing(state: &impl Read, context: &ConfigContext, desired: &DesiredItem) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read_existing(
+    state: &impl Read,
+    context: &ConfigContext,
+    desired: &DesiredItem,
+) -> ConfigResult<Option<StoredItem>> {
     match (read(state, context, desired.section, &desired.name)?, &desired.fields) {
-        (None, Some(fields)) if desired.section == ConfigSection::Groups => groups::read_renamed(state, context, fields),
+        (None, Some(fields)) if desired.section == ConfigSection::Groups => {
+            groups::read_renamed(state, context, fields)
+        }
         (item, _) => Ok(item),
     }
 }
 
 /// Returns the defects of a stored item that remain after the files are applied.
-pub(super) fn list_warnings(view: &View<'_>, context: &ConfigContext, desired: &DesiredItem) -> ConfigResult<Vec<String>> {
+pub(super) fn list_warnings(
+    view: &View<'_>,
+    context: &ConfigContext,
+    desired: &DesiredItem,
+) -> ConfigResult<Vec<String>> {
     match (desired.section, &desired.fields) {
-        (ConfigSection::ApplicationPolicies, Some(files)) => policies::list_warnings(view, context, &desired.name, files),
+        (ConfigSection::ApplicationPolicies, Some(files)) => {
+            policies::list_warnings(view, context, &desired.name, files)
+        }
         _ => Ok(Vec::new()),
     }
 }
@@ -138,7 +167,12 @@ pub(super) fn write(
     Ok(WriteReport::default())
 }
 
-fn delete(tx: &mut Tx<'_>, context: &ConfigContext, DesiredItem { section, name, .. }: &DesiredItem, old: &StoredItem) -> ConfigResult<()> {
+fn delete(
+    tx: &mut Tx<'_>,
+    context: &ConfigContext,
+    DesiredItem { section, name, .. }: &DesiredItem,
+    old: &StoredItem,
+) -> ConfigResult<()> {
     match section {
         ConfigSection::RulesOfUse => realm::delete_aup(tx, context),
         ConfigSection::Groups => groups::delete(tx, context, old),
@@ -149,9 +183,12 @@ fn delete(tx: &mut Tx<'_>, context: &ConfigContext, DesiredItem { section, name,
         }
         ConfigSection::Clients => clients::delete(tx, context, name),
         ConfigSection::Roles => roles::delete(tx, context, name),
-        ConfigSection::ApplicationPolicies => policies::write_application_policies(tx, context, name, &serde_json::Map::new()),
-        ConfigSection::Realm | ConfigSection::Settings | ConfigSection::ScopePolicies | ConfigSection::ExchangePolicies => {
-            Err(bad_request("This section can't be deleted").into())
+        ConfigSection::ApplicationPolicies => {
+            policies::write_application_policies(tx, context, name, &serde_json::Map::new())
         }
+        ConfigSection::Realm
+        | ConfigSection::Settings
+        | ConfigSection::ScopePolicies
+        | ConfigSection::ExchangePolicies => Err(bad_request("This section can't be deleted").into()),
     }
 }

@@ -10,10 +10,10 @@ use serde_json::Value;
 use woad_admin_api::configuration::{ItemFields, LIST};
 use woad_authorization::policy::{self as cedar, PolicyChange, PolicySetFiles};
 use woad_http::{Problem, run_blocking};
-use woad_identity::step::{TransactionStep as _, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep as _};
 use woad_identity::{ClientId, DomainError, GroupId, UserId, exchange, policy};
 
-use crate::configuration::item::{ConfigContext, StoredItem, ConfigResult, to_all_fields, parse_fields};
+use crate::configuration::item::{ConfigContext, ConfigResult, StoredItem, parse_fields, to_all_fields};
 use crate::exchange_policies::ExchangePolicyView;
 use crate::scope_policies::ScopePolicyView;
 
@@ -60,7 +60,9 @@ pub(super) fn read_scope_policies(read: &impl Read, context: &ConfigContext) -> 
 
 pub(super) fn write_scope_policies(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFields) -> ConfigResult<()> {
     let (PolicyListConfig { list }, access) = (parse_fields(desired)?, context.authorize_read(tx)?);
-    let resolve = |policy: &woad_admin_api::scope_policy::ScopePolicyRequest| match crate::scope_policies::parse_fields(policy, access) {
+    let resolve = |policy: &woad_admin_api::scope_policy::ScopePolicyRequest| match crate::scope_policies::parse_fields(
+        policy, access,
+    ) {
         Err(HandlerError::Response(problem)) if problem.status() == StatusCode::NOT_FOUND => {
             let name = policy.group.as_deref().or(policy.user.as_deref()).unwrap_or_default();
             Err(Problem::new(StatusCode::NOT_FOUND, format!("{}: {name}", problem.detail())).into())
@@ -81,10 +83,16 @@ pub(super) fn write_scope_policies(tx: &mut Tx<'_>, context: &ConfigContext, des
 
 pub(super) fn read_exchange_policies(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
     let entry = |stored| ConfigResult::Ok(to_all_fields(&ExchangePolicyView::from_stored(&stored)?.policy));
-    Ok(to_list_item(context.authorize_read(read)?.exchange_policies()?.into_iter().map(entry).collect::<Result<_, _>>()?))
+    Ok(to_list_item(
+        context.authorize_read(read)?.exchange_policies()?.into_iter().map(entry).collect::<Result<_, _>>()?,
+    ))
 }
 
-pub(super) fn write_exchange_policies(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFields) -> ConfigResult<()> {
+pub(super) fn write_exchange_policies(
+    tx: &mut Tx<'_>,
+    context: &ConfigContext,
+    desired: &ItemFields,
+) -> ConfigResult<()> {
     let PolicyListConfig { list } = parse_fields(desired)?;
     let mut missing = list.iter().map(crate::exchange_policies::parse_fields).collect::<Result<Vec<_>, _>>()?;
     for stored in context.authorize_read(tx)?.exchange_policies()? {
@@ -99,10 +107,17 @@ pub(super) fn write_exchange_policies(tx: &mut Tx<'_>, context: &ConfigContext, 
 }
 
 pub(super) fn list_applications(view: &View<'_>, context: &ConfigContext) -> ConfigResult<Vec<String>> {
-    Ok(cedar::list_applications(view, &context.realm, &context.caller)?.into_iter().map(|(id, _)| id.to_string()).collect())
+    Ok(cedar::list_applications(view, &context.realm, &context.caller)?
+        .into_iter()
+        .map(|(id, _)| id.to_string())
+        .collect())
 }
 
-pub(super) fn read_application_policies(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+pub(super) fn read_application_policies(
+    read: &impl Read,
+    context: &ConfigContext,
+    name: &str,
+) -> ConfigResult<Option<StoredItem>> {
     let access = context.authorize_read(read)?;
     if ClientId::parse(name).ok().map(|id| access.client(&id)).transpose()?.flatten().is_none() {
         return Ok(None);
@@ -111,7 +126,12 @@ pub(super) fn read_application_policies(read: &impl Read, context: &ConfigContex
     Ok((!files.is_empty()).then(|| StoredItem::new(&name, to_all_fields(&files))))
 }
 
-pub(super) fn write_application_policies(tx: &mut Tx<'_>, context: &ConfigContext, name: &str, desired: &ItemFields) -> ConfigResult<()> {
+pub(super) fn write_application_policies(
+    tx: &mut Tx<'_>,
+    context: &ConfigContext,
+    name: &str,
+    desired: &ItemFields,
+) -> ConfigResult<()> {
     let files =
         parse_fields::<BTreeMap<String, String>>(desired)?.into_iter().map(|(name, text)| (name, Some(text))).collect();
     let change = PolicyChange { files, only: true, ..PolicyChange::default() };
@@ -122,7 +142,12 @@ pub(super) fn write_application_policies(tx: &mut Tx<'_>, context: &ConfigContex
 }
 
 /// Returns the defects of the stored policy files that stay unchanged.
-pub(super) fn list_warnings(view: &View<'_>, context: &ConfigContext, name: &str, desired: &ItemFields) -> ConfigResult<Vec<String>> {
+pub(super) fn list_warnings(
+    view: &View<'_>,
+    context: &ConfigContext,
+    name: &str,
+    desired: &ItemFields,
+) -> ConfigResult<Vec<String>> {
     let Some(stored) = read_application_policies(view, context, name)? else { return Ok(Vec::new()) };
     let lines = |files: &ItemFields, file: &str| {
         Some(files.get(file)?.as_str()?.trim_start_matches('\u{feff}').replace("\r\n", "\n"))

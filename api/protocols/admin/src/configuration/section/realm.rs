@@ -5,12 +5,14 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use woad_admin_api::configuration::{FieldDifference, ItemFields};
 use woad_identity::access::{self, Permission};
+use woad_identity::aup::{self, AupPatch, SignatureRenewal};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::references::with_group_names;
-use woad_identity::aup::{self, SignatureRenewal, AupPatch};
 use woad_identity::step::TransactionStep as _;
 
-use crate::configuration::item::{ConfigContext, StoredItem, ConfigResult, WriteReport, to_all_fields, to_non_empty_fields, parse_fields};
+use crate::configuration::item::{
+    ConfigContext, ConfigResult, StoredItem, WriteReport, parse_fields, to_all_fields, to_non_empty_fields,
+};
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -37,7 +39,8 @@ fn diff_field(name: &str, stored: &ItemFields, desired: &ItemFields) -> Option<F
 
 pub(super) fn read(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
     let row = context.load_realm(read)?.row;
-    let names = RealmNamesConfig { display_name: Some(row.display_name), issuer: Some(row.issuer), hosts: Some(row.hosts) };
+    let names =
+        RealmNamesConfig { display_name: Some(row.display_name), issuer: Some(row.issuer), hosts: Some(row.hosts) };
     Ok(StoredItem::new(&context.realm, to_all_fields(&names)))
 }
 
@@ -58,12 +61,18 @@ pub(super) fn read_settings(read: &impl Read, context: &ConfigContext) -> Config
 
 /// Writes the settings that the files specify. Omitted settings stay unchanged, so that a release with different
 /// defaults does not change the plan.
-pub(super) fn write_settings(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFields) -> ConfigResult<WriteReport> {
+pub(super) fn write_settings(
+    tx: &mut Tx<'_>,
+    context: &ConfigContext,
+    desired: &ItemFields,
+) -> ConfigResult<WriteReport> {
     let is_operator = access::check_permissions(tx, &context.realm, &context.caller, &[Permission::Operate])? == [true];
-    let (stored, mut changed, mut written) = (read_settings(tx, context)?.fields, ItemFields::new(), WriteReport::default());
+    let (stored, mut changed, mut written) =
+        (read_settings(tx, context)?.fields, ItemFields::new(), WriteReport::default());
     for name in desired.keys() {
         let single_field = ItemFields::from_iter([(name.clone(), desired.get(name).cloned().unwrap_or(Value::Null))]);
-        let is_realm_setting = parse_fields::<SettingsPatch>(&single_field)?.right() != Permission::Operate;
+        let is_realm_setting =
+            parse_fields::<SettingsPatch>(&single_field)?.required_permission() != Permission::Operate;
         match diff_field(name, &stored, desired) {
             Some(_) if is_realm_setting || is_operator => changed.extend(single_field),
             other => written.operator_only.extend(other),
@@ -79,7 +88,13 @@ pub(super) fn read_aup(read: &impl Read, context: &ConfigContext) -> ConfigResul
         let (url, text, description, reminder_days) = (row.url, row.text, row.description, row.reminder_days);
         StoredItem::new(
             &context.realm,
-            to_non_empty_fields(&AupConfig { url, text, description, validity_days: terms.validity_days, reminder_days }),
+            to_non_empty_fields(&AupConfig {
+                url,
+                text,
+                description,
+                validity_days: terms.validity_days,
+                reminder_days,
+            }),
         )
     }))
 }

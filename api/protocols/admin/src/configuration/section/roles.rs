@@ -8,7 +8,7 @@ use woad_authorization::role::{self, RoleSettings};
 use woad_identity::group::MembershipPeriod;
 
 use crate::call::bad_request;
-use crate::configuration::item::{ConfigContext, StoredItem, ConfigResult, to_non_empty_fields, parse_fields};
+use crate::configuration::item::{ConfigContext, ConfigResult, StoredItem, parse_fields, to_non_empty_fields};
 
 #[derive(Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -36,11 +36,15 @@ pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> Con
 }
 
 pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, name: &str, desired: &ItemFields) -> ConfigResult<()> {
-    let (RoleConfig { description, includes, needs_approval, groups }, role_name) = (parse_fields(desired)?, role::parse_name(name)?);
+    let (RoleConfig { description, includes, needs_approval, groups }, role_name) =
+        (parse_fields(desired)?, role::parse_name(name)?);
     let ConfigContext { realm, caller, .. } = context;
-    let holders =
-        groups.iter().map(|group| resolve_holder(tx, realm, (None, Some(group)), caller)).collect::<Result<Vec<_>, _>>()?;
-    for (_, old) in role::find_with_groups(tx, realm, &role_name, caller)?.map(|(_, groups)| groups).unwrap_or_default() {
+    let holders = groups
+        .iter()
+        .map(|group| resolve_holder(tx, realm, (None, Some(group)), caller))
+        .collect::<Result<Vec<_>, _>>()?;
+    for (_, old) in role::find_with_groups(tx, realm, &role_name, caller)?.map(|(_, groups)| groups).unwrap_or_default()
+    {
         if !holders.contains(&old) {
             role::revoke(tx, realm, (&role_name, old), caller)?;
         }

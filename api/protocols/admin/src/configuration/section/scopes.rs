@@ -6,7 +6,7 @@ use woad_admin_api::configuration::ItemFields;
 use woad_identity::realm_scope::{self, NewRealmScope, RealmScopes};
 use woad_identity::step::TransactionStep as _;
 
-use crate::configuration::item::{ConfigContext, StoredItem, ConfigResult, to_non_empty_fields, parse_fields};
+use crate::configuration::item::{ConfigContext, ConfigResult, StoredItem, parse_fields, to_non_empty_fields};
 
 #[derive(Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -27,8 +27,12 @@ pub(super) fn list_names(read: &impl Read, context: &ConfigContext) -> ConfigRes
 
 pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
     Ok(find(read, context, name)?.map(|StoredRecord { key, row, .. }| {
-        let scope =
-            ScopeConfig { description: row.description, restricted: row.restricted, default: row.default, path: row.path };
+        let scope = ScopeConfig {
+            description: row.description,
+            restricted: row.restricted,
+            default: row.default,
+            path: row.path,
+        };
         StoredItem::new(&key.1, to_non_empty_fields(&scope))
     }))
 }

@@ -7,9 +7,9 @@ use woad_identity::GroupId;
 use woad_identity::access::Permission;
 use woad_identity::group::{self, CreateGroupError, MAX_FULL_NAME, NewGroup};
 
-use super::{name, map_domain_error, load_group_object};
+use super::{load_group_object, map_domain_error, name};
 use crate::objects::GroupObject;
-use crate::operation::{IamCall, CreatedResponse, ScimResponse};
+use crate::operation::{CreatedResponse, IamCall, ScimResponse};
 
 /// A group in a request. Its members are ignored.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
@@ -70,5 +70,7 @@ pub(super) async fn handle(call: IamCall<GroupInput>) -> Result<ScimResponse<Cre
         }
     });
     let revision = done.await?.revision;
-    call.read_at(revision, |view| load_group_object(&call, view, Permission::ManageGroup(id), id)).await.map(|group| ScimResponse(CreatedResponse(group)))
+    call.read_at(revision, |view| load_group_object(&call, view, Permission::ManageGroup(id), id))
+        .await
+        .map(|group| ScimResponse(CreatedResponse(group)))
 }

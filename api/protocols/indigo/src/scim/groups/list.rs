@@ -8,7 +8,7 @@ use woad_identity::listing::SearchResults;
 use woad_identity::{GroupId, UserId};
 
 use super::parse_group_id;
-use crate::objects::{GroupObject, ResourceReference, ObjectRenderer};
+use crate::objects::{GroupObject, ObjectRenderer, ResourceReference};
 use crate::operation::{IamCall, ListResponse, ScimResponse, load_each};
 use crate::scim::parse_page;
 use crate::scim::projection::AttributeProjection;
@@ -62,7 +62,9 @@ pub(super) async fn list_subgroups(call: IamCall) -> ListResult<ResourceReferenc
         access.group(id)?.ok_or_else(|| super::group_not_found(&id.to_string()))?;
         let (total, children) = page.slice(access.subgroups(Some(id))?);
         let renderer = ObjectRenderer::new(access, &call.realm.row);
-        Ok(page.to_response(total, load_each(children, |group| renderer.find_group_reference(group.key.1))?).with_scim_schema())
+        Ok(page
+            .to_response(total, load_each(children, |group| renderer.find_group_reference(group.key.1))?)
+            .with_scim_schema())
     });
     list.await.map(|list| ScimResponse(Json(list)))
 }

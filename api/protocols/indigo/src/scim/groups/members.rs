@@ -14,7 +14,7 @@ use woad_identity::user::Provenance;
 use woad_identity::{GroupId, UserId};
 use woad_scim_resources::limits::MAX_MEMBER_CHANGES;
 
-use super::{load_group, parse_group_id, map_domain_error};
+use super::{load_group, map_domain_error, parse_group_id};
 use crate::operation::{IamCall, MemberCall};
 use crate::scim::PatchOp;
 
@@ -75,7 +75,12 @@ fn add_member(tx: &mut Tx<'_>, call: &MemberCall, group: GroupId, user: UserId) 
     map_member_result(group::add_member(tx, call.realm_id(), user, group, None, by, &call.caller)?.into_inner(), user)
 }
 
-fn remove_member(tx: &mut Tx<'_>, call: &MemberCall, group: GroupId, user: UserId) -> Result<(), HandlerError<IamError>> {
+fn remove_member(
+    tx: &mut Tx<'_>,
+    call: &MemberCall,
+    group: GroupId,
+    user: UserId,
+) -> Result<(), HandlerError<IamError>> {
     map_member_result(group::remove_member(tx, call.realm_id(), user, group, &call.caller)?.into_inner(), user)
 }
 
@@ -99,7 +104,8 @@ pub(super) async fn handle(call: IamCall<PatchGroupRequest>) -> Result<(), IamEr
                 PatchOp::Add => joining = members,
                 PatchOp::Remove => leaving = members,
                 PatchOp::Replace => {
-                    let old: BTreeSet<UserId> = call.authorize_read(tx, permission)?.member_ids(id)?.into_iter().collect();
+                    let old: BTreeSet<UserId> =
+                        call.authorize_read(tx, permission)?.member_ids(id)?.into_iter().collect();
                     leaving.extend(old.iter().filter(|entry| !members.contains(entry)));
                     joining.extend(members.into_iter().filter(|entry| !old.contains(entry)));
                 }

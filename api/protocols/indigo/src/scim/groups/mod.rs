@@ -46,11 +46,21 @@ fn parse_group_id(call: &MemberCall) -> Result<GroupId, IamError> {
 }
 
 /// Loads a group, if the caller has this permission.
-fn load_group(call: &MemberCall, read: &impl Read, permission: Permission, id: GroupId) -> Result<StoredRecord<Groups>, HandlerError<IamError>> {
+fn load_group(
+    call: &MemberCall,
+    read: &impl Read,
+    permission: Permission,
+    id: GroupId,
+) -> Result<StoredRecord<Groups>, HandlerError<IamError>> {
     Ok(call.authorize_read(read, permission)?.group(id)?.ok_or_else(|| group_not_found(&id.to_string()))?)
 }
 
-fn load_group_object<R: Read>(call: &MemberCall, read: &R, permission: Permission, id: GroupId) -> Result<GroupObject, HandlerError<IamError>> {
+fn load_group_object<R: Read>(
+    call: &MemberCall,
+    read: &R,
+    permission: Permission,
+    id: GroupId,
+) -> Result<GroupObject, HandlerError<IamError>> {
     let group = load_group(call, read, permission, id)?;
     Ok(ObjectRenderer::new(call.authorize_read(read, permission)?, &call.realm.row).render_group(&group)?)
 }

@@ -7,7 +7,7 @@ use woad_identity::access::Permission;
 use woad_identity::group::{self, GroupPatch, UpdateGroupError};
 
 use super::create::GroupInput;
-use super::{load_group, name, parse_group_id, map_domain_error, load_group_object};
+use super::{load_group, load_group_object, map_domain_error, name, parse_group_id};
 use crate::objects::GroupObject;
 use crate::operation::{IamCall, ScimResponse};
 

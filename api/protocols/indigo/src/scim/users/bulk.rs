@@ -14,9 +14,9 @@ use woad_identity::access::Permission;
 use woad_identity::discovery::endpoint_url;
 
 use super::create::create_user;
-use super::user_not_found;
-use super::patch::{PatchUserRequest, PatchTarget, patch_user};
 use super::input::UserInput;
+use super::patch::{PatchTarget, PatchUserRequest, patch_user};
+use super::user_not_found;
 use crate::limits::MAX_BULK_OPERATIONS;
 use crate::operation::{IamCall, MemberCall, ScimResponse};
 
@@ -75,7 +75,8 @@ struct ErrorResponse {
 
 fn parse_data<T: serde::de::DeserializeOwned>(data: Value) -> Result<T, IamError> {
     // serde's message would quote the value, which may be a password.
-    serde_json::from_value(data).map_err(|_| IamError::bad_request("Failed to process operation data: it has another form"))
+    serde_json::from_value(data)
+        .map_err(|_| IamError::bad_request("Failed to process operation data: it has another form"))
 }
 
 /// Runs one operation, and returns its status and the user's location.
@@ -128,7 +129,8 @@ pub(super) async fn handle(call: IamCall<BulkRequest>) -> Result<ScimResponse<Js
         let text = format!("Maximum number of operations exceeded ({MAX_BULK_OPERATIONS})");
         return Err(IamError::Message(StatusCode::PAYLOAD_TOO_LARGE, text));
     }
-    let lacks_bulk_id = |entry: &BulkOperation| entry.method == "POST" && entry.bulk_id.as_deref().unwrap_or_default().is_empty();
+    let lacks_bulk_id =
+        |entry: &BulkOperation| entry.method == "POST" && entry.bulk_id.as_deref().unwrap_or_default().is_empty();
     if request.operations.is_empty() || request.operations.iter().any(lacks_bulk_id) {
         return Err(IamError::bad_request("Invalid Bulk Request: [POST operations require a bulkId]"));
     }

@@ -7,11 +7,11 @@ use woad_identity::user::{self, CreateUserError, NewUser, Provenance, User, User
 use woad_identity::{DomainError, UserId};
 
 use super::identities::UserIdentities;
-use super::password::NewPassword;
 use super::input::UserInput;
 use super::load_user_object;
+use super::password::NewPassword;
 use crate::objects::UserObject;
-use crate::operation::{IamCall, CreatedResponse, MemberCall, ScimResponse};
+use crate::operation::{CreatedResponse, IamCall, MemberCall, ScimResponse};
 
 /// Creates a user. Unlike at `/scim/v2`, the user is inactive unless the request says otherwise.
 pub(super) async fn create_user(call: &MemberCall, input: &UserInput) -> Result<(UserId, Revision), IamError> {
@@ -52,5 +52,7 @@ pub(super) async fn create_user(call: &MemberCall, input: &UserInput) -> Result<
 
 pub(super) async fn handle(call: IamCall<UserInput>) -> Result<ScimResponse<CreatedResponse<UserObject>>, IamError> {
     let (id, revision) = create_user(&call, &call.body(Permission::Provision).await?).await?;
-    call.read_at(revision, |view| load_user_object(&call, view, Permission::Provision, id)).await.map(|user| ScimResponse(CreatedResponse(user)))
+    call.read_at(revision, |view| load_user_object(&call, view, Permission::Provision, id))
+        .await
+        .map(|user| ScimResponse(CreatedResponse(user)))
 }

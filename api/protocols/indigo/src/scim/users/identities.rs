@@ -4,14 +4,14 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use raft_store_core::{StoredRecord, Tx};
 use woad_http::IamError;
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::user::{
-    self, CertificateIdentity, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey, Provenance, SshPublicKey, SshKey,
-    User, Users,
+    self, CertificateIdentity, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey, Provenance, SshKey,
+    SshPublicKey, User, Users,
 };
 use woad_identity::{Caller, DomainError, RealmId, UserId};
 
-use super::input::{CertificateInput, UserExtensionInput, OidcIdInput, SamlIdInput, SshKeyInput};
+use super::input::{CertificateInput, OidcIdInput, SamlIdInput, SshKeyInput, UserExtensionInput};
 
 /// The validated identities that a user may sign in with.
 #[derive(Clone, Debug, Default)]
@@ -71,7 +71,12 @@ fn parse_saml_identity(input: &SamlIdInput) -> Result<LinkedIdentity, IamError> 
         return Err(IamError::bad_request(format!("{name} cannot be null or empty!")));
     }
     let subject = format!("{}:{}", input.attribute_id, input.user_id);
-    Ok(LinkedIdentity { kind: LinkedIdentity::SAML, issuer: input.idp_id.clone(), subject, ..LinkedIdentity::default() })
+    Ok(LinkedIdentity {
+        kind: LinkedIdentity::SAML,
+        issuer: input.idp_id.clone(),
+        subject,
+        ..LinkedIdentity::default()
+    })
 }
 
 /// Parses the linked OIDC and SAML accounts.
@@ -96,7 +101,8 @@ impl UserIdentities {
         let certificates =
             input.certificates.as_ref().map(|all| all.iter().map(new_certificate).collect::<Result<_, _>>());
         let ssh_keys = input.ssh_keys.as_ref().map(|all| all.iter().map(new_key).collect::<Result<_, _>>());
-        let kinds = [(input.oidc_ids.is_some(), LinkedIdentity::OIDC), (input.saml_ids.is_some(), LinkedIdentity::SAML)];
+        let kinds =
+            [(input.oidc_ids.is_some(), LinkedIdentity::OIDC), (input.saml_ids.is_some(), LinkedIdentity::SAML)];
         let kinds = kinds.into_iter().filter(|(specified, _)| *specified).map(|(_, kind)| kind).collect();
         Ok(Self {
             certificates: certificates.transpose()?,
@@ -148,7 +154,8 @@ impl UserIdentities {
     ) -> Result<(), HandlerError<IamError>> {
         let (realm, id) = (&user.key.0, user.key.1);
         if let Some(retained) = &self.certificates {
-            for old in user.row.certificates.iter().filter(|old| !retained.iter().any(|new| new.identity.matches(old))) {
+            for old in user.row.certificates.iter().filter(|old| !retained.iter().any(|new| new.identity.matches(old)))
+            {
                 let identity = CertificateIdentity::from_names(&old.subject, &old.issuer);
                 let identity = identity.map_err(|error| IamError::bad_request(error.to_string()))?;
                 user::remove_certificate(tx, realm, id, &identity, caller).into_result()?;
@@ -170,7 +177,10 @@ impl UserIdentities {
     }
 }
 
-fn map_link_result<T>(outcome: Result<T, LinkIdentityError>, conflict_message: impl FnOnce() -> String) -> Result<(), HandlerError<IamError>> {
+fn map_link_result<T>(
+    outcome: Result<T, LinkIdentityError>,
+    conflict_message: impl FnOnce() -> String,
+) -> Result<(), HandlerError<IamError>> {
     outcome.map(drop).map_err(|error| match error {
         LinkIdentityError::Taken(_) => IamError::conflict(conflict_message()).into(),
         other => IamError::from(DomainError::from(other)).into(),

@@ -4,7 +4,7 @@
 use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::IamError;
-use woad_identity::user::{PostalAddress, Email, NameParts, Photo, User, UserPatch};
+use woad_identity::user::{Email, NameParts, Photo, PostalAddress, User, UserPatch};
 use zeroize::Zeroizing;
 
 use crate::objects::is_placeholder_email;
@@ -180,9 +180,16 @@ impl UserInput {
             (blank(name.and_then(|name| name.family_name.as_ref())), "scimUser.name.familyName : must not be blank"),
             (self.emails.as_ref().is_none_or(Vec::is_empty), "scimUser.emails : must not be empty"),
         ];
-        let messages: Vec<String> =
-            messages.into_iter().filter(|(is_missing, _)| *is_missing).map(|(_, message)| format!("[{message}]")).collect();
-        if messages.is_empty() { Ok(()) } else { Err(IamError::bad_request(format!("Invalid Scim User: {}", messages.join(",")))) }
+        let messages: Vec<String> = messages
+            .into_iter()
+            .filter(|(is_missing, _)| *is_missing)
+            .map(|(_, message)| format!("[{message}]"))
+            .collect();
+        if messages.is_empty() {
+            Ok(())
+        } else {
+            Err(IamError::bad_request(format!("Invalid Scim User: {}", messages.join(","))))
+        }
     }
 
     /// Returns the fields that can be set in one update. `current` is the current record, whose parts that INDIGO IAM

@@ -25,7 +25,9 @@ pub(super) async fn handle(call: IamCall) -> Result<ScimResponse<Json<ListRespon
     let list = call.find_page(
         Permission::ReadUsers,
         page,
-        |access, lists| Ok(find_ids(access, lists, &USERS, &query)?.map_err(|error| IamError::bad_request(error.to_string()))?),
+        |access, lists| {
+            Ok(find_ids(access, lists, &USERS, &query)?.map_err(|error| IamError::bad_request(error.to_string()))?)
+        },
         |access, renderer, id| {
             let Some(user) = access.user(UserId(id))? else { return Ok(None) };
             let mut user = renderer.render_user(&user)?;

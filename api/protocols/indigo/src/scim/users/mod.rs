@@ -4,11 +4,11 @@ mod bulk;
 mod create;
 mod delete;
 mod identities;
-mod list;
-pub(super) mod patch;
-mod password;
-mod replace;
 mod input;
+mod list;
+mod password;
+pub(super) mod patch;
+mod replace;
 
 use axum::Json;
 use raft_store_core::{AbortError, Freshness, Read};
@@ -19,9 +19,9 @@ use woad_http::IamError;
 use woad_identity::UserId;
 use woad_identity::access::Permission;
 use woad_identity::step::HandlerError;
-use woad_scim_resources::visibility;
+use woad_scim_resources::record_part;
 
-use crate::objects::{UserObject, ObjectRenderer};
+use crate::objects::{ObjectRenderer, UserObject};
 use crate::operation::{IamCall, MemberCall, Operation, OperationTable, ScimResponse};
 use patch::PatchUserRequest;
 pub(super) use patch::{PatchTarget, patch_user};

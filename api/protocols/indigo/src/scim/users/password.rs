@@ -6,7 +6,7 @@ use woad_identity::DomainError;
 use woad_identity::access::Permission;
 use woad_identity::password::{self, PasswordHash, check_policy};
 use woad_identity::realm::Realms;
-use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::step::{HandlerError, TransactionStep};
 use woad_identity::user::Users;
 use zeroize::Zeroizing;
 

@@ -13,9 +13,9 @@ use woad_identity::{DomainError, UserId};
 use woad_scim_resources::limits::MAX_OPERATIONS;
 
 use super::identities::{self, UserIdentities};
-use super::user_not_found;
-use super::password::NewPassword;
 use super::input::UserInput;
+use super::password::NewPassword;
+use super::user_not_found;
 use crate::operation::MemberCall;
 use crate::scim::PatchOp;
 
@@ -99,15 +99,30 @@ impl UserOperation {
         // Each row: whether the field is present, INDIGO IAM's name for the change, whether it can be removed, and
         // self-service access.
         let parts = [
-            (name.is_some_and(|name| name.given_name.is_some()), "Replace user given name", false, SelfServiceAccess::Editable),
-            (name.is_some_and(|name| name.family_name.is_some()), "Replace user family name", false, SelfServiceAccess::Editable),
+            (
+                name.is_some_and(|name| name.given_name.is_some()),
+                "Replace user given name",
+                false,
+                SelfServiceAccess::Editable,
+            ),
+            (
+                name.is_some_and(|name| name.family_name.is_some()),
+                "Replace user family name",
+                false,
+                SelfServiceAccess::Editable,
+            ),
             (value.photos.is_some(), "Replace user picture", true, SelfServiceAccess::Editable),
             (value.addresses.is_some(), "Replace user address", false, SelfServiceAccess::Editable),
             (emails, REPLACE_EMAIL, false, SelfServiceAccess::UnchangedOnly),
             (value.password.is_some(), "Replace user password", false, SelfServiceAccess::Forbidden),
             (value.user_name.is_some(), "Replace user username", false, SelfServiceAccess::Forbidden),
             (value.active.is_some(), "Replace user active status", false, SelfServiceAccess::Forbidden),
-            (extension.service_account().is_some(), "Replace user service account status", false, SelfServiceAccess::Forbidden),
+            (
+                extension.service_account().is_some(),
+                "Replace user service account status",
+                false,
+                SelfServiceAccess::Forbidden,
+            ),
             (extension.affiliation().is_some(), "Replace user affiliation", false, SelfServiceAccess::Forbidden),
             (extension.ssh_keys.is_some(), "Add ssh key to user", true, SelfServiceAccess::Editable),
             (extension.oidc_ids.is_some(), "Add OpenID Connect account to user", true, SelfServiceAccess::RemoveOnly),
@@ -116,7 +131,10 @@ impl UserOperation {
         ];
         let removes = self.op == PatchOp::Remove;
         let present = || parts.iter().filter(|(is_present, ..)| *is_present);
-        let is_permitted = |self_service: SelfServiceAccess| matches!(self_service, SelfServiceAccess::Editable | SelfServiceAccess::UnchangedOnly) || (self_service == SelfServiceAccess::RemoveOnly && removes);
+        let is_permitted = |self_service: SelfServiceAccess| {
+            matches!(self_service, SelfServiceAccess::Editable | SelfServiceAccess::UnchangedOnly)
+                || (self_service == SelfServiceAccess::RemoveOnly && removes)
+        };
         if let PatchTarget::OwnRecord(_) = target
             && let Some((_, action, ..)) = present().find(|(.., self_service)| !is_permitted(*self_service))
         {
@@ -136,8 +154,11 @@ impl UserOperation {
     async fn prepare(self, call: &MemberCall) -> Result<PreparedOperation, IamError> {
         let password = if self.op == PatchOp::Remove { None } else { self.value.password.as_ref() };
         let password = NewPassword::from_input(call, password).await?;
-        let identities =
-            if self.op == PatchOp::Remove { UserIdentities::default() } else { UserIdentities::from_input(self.value.extension())? };
+        let identities = if self.op == PatchOp::Remove {
+            UserIdentities::default()
+        } else {
+            UserIdentities::from_input(self.value.extension())?
+        };
         Ok(PreparedOperation { op: self.op, value: self.value, identities, password })
     }
 }
@@ -176,10 +197,16 @@ fn user_name_and_email(fields: &UserPatch) -> (String, String) {
 }
 
 /// Applies all operations to a user atomically.
-pub(in crate::scim) async fn patch_user(call: &MemberCall, target: PatchTarget, patch: PatchUserRequest) -> Result<(), IamError> {
+pub(in crate::scim) async fn patch_user(
+    call: &MemberCall,
+    target: PatchTarget,
+    patch: PatchUserRequest,
+) -> Result<(), IamError> {
     let (PatchTarget::AnyUser(id) | PatchTarget::OwnRecord(id)) = target;
     let validated = match patch.operations.len() {
-        0 => Err(IamError::bad_request("Invalid Scim Patch Request: [scimUserPatchRequest.operations : must not be empty]")),
+        0 => Err(IamError::bad_request(
+            "Invalid Scim Patch Request: [scimUserPatchRequest.operations : must not be empty]",
+        )),
         1..=MAX_OPERATIONS => patch.operations.iter().try_for_each(|operation| operation.validate(target)),
         _ => Err(IamError::bad_request(format!("A request has at most {MAX_OPERATIONS} operations"))),
     };

@@ -8,7 +8,7 @@ mod onelogin;
 
 use serde_json::{Value, json};
 
-use crate::testing::{GROUP, PATCH, ScimResponse, Fixture};
+use crate::testing::{Fixture, GROUP, PATCH, ScimResponse};
 
 const ENTERPRISE: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
 

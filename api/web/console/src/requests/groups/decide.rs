@@ -8,14 +8,14 @@ use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::text::trim;
 use woad_identity::{Caller, RequestId, realm};
-use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::expiry_date::parse_end_of_day;
 
-use super::show::{DECIDED, EXPIRY_FIELD, PAGE_SIZE, REASON, REQUEST_FIELD_PREFIX, GroupRequestsPageState, render};
+use super::show::{DECIDED, EXPIRY_FIELD, GroupRequestsPageState, PAGE_SIZE, REASON, REQUEST_FIELD_PREFIX, render};
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
-use woad_ui::page;
 use woad_ui::i18n::Lang;
+use woad_ui::page;
 use woad_ui::page_request::PageRequest;
 
 /// Parses the decision in a form; `None` if the form has none.
@@ -37,7 +37,12 @@ fn parse_decision(lang: Lang, form: &Form) -> Option<Result<GroupRequestDecision
 
 /// Decides one request. If the domain layer rejects the decision, the request is left unchanged, and the next page
 /// reports that.
-async fn decide_one(visit: &PageRequest, id: RequestId, decision: &GroupRequestDecision, caller: &Caller) -> Result<(), PageError> {
+async fn decide_one(
+    visit: &PageRequest,
+    id: RequestId,
+    decision: &GroupRequestDecision,
+    caller: &Caller,
+) -> Result<(), PageError> {
     let (random, request) = (visit.random()?, visit.call.context.store_request());
     let result = visit.services.store.transact(&request, |tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
@@ -66,7 +71,10 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return render(&visitor, GroupRequestsPageState::default()).await;
     }
     let (visit, form) = (&visitor.page, visitor.form());
-    let selected = form.parameters().iter().filter_map(|(name, _)| RequestId::parse(name.strip_prefix(REQUEST_FIELD_PREFIX)?).ok());
+    let selected = form
+        .parameters()
+        .iter()
+        .filter_map(|(name, _)| RequestId::parse(name.strip_prefix(REQUEST_FIELD_PREFIX)?).ok());
     let selected: Vec<RequestId> = selected.take(PAGE_SIZE).collect();
     let bad_request = GroupRequestsPageState { status: StatusCode::BAD_REQUEST, ..GroupRequestsPageState::default() };
     if selected.is_empty() {

@@ -4,24 +4,24 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, View};
-use woad_enrolment::membership_expiry::{ExtendMembershipError, list_expiring, extend};
 use woad_enrolment::group_request::display_name;
+use woad_enrolment::membership_expiry::{ExtendMembershipError, extend, list_expiring};
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::text::trim;
 use woad_identity::{GroupId, UserId};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::menu::MenuSection;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use crate::requests::tabs::build_tabs;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::input::FormInput;
-use woad_ui::time_format::{self, FormattedTime};
-use woad_ui::page;
 use woad_ui::layout::PageLayout;
+use woad_ui::page;
 use woad_ui::page_request::PageRequest;
+use woad_ui::time_format::{self, FormattedTime};
 
 /// The number of members on a page. Those who expire first are listed first, so each extension makes room for the next
 /// member.
@@ -72,15 +72,26 @@ fn group_id_from_path(visit: &PageRequest) -> Result<GroupId, PageError> {
     GroupId::parse(text).map_err(|_| visit.fail(PageErrorKind::NotFound))
 }
 
-async fn render(visitor: &AuthenticatedRequest, group: GroupId, state: ExpiringPageState) -> Result<Response, PageError> {
+async fn render(
+    visitor: &AuthenticatedRequest,
+    group: GroupId,
+    state: ExpiringPageState,
+) -> Result<Response, PageError> {
     let template = visitor.read(|view| build_page(visitor, view, group)).await?;
     let template = template.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
     let ExpiringPageState { status, notice, refusal: error, faults: errors } = state;
     let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(status, &ExpiringMembershipsPage { shell, notice, refusal: error, faults: errors, ..template }))
+    Ok(page::render_console(
+        status,
+        &ExpiringMembershipsPage { shell, notice, refusal: error, faults: errors, ..template },
+    ))
 }
 
-fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, group: GroupId) -> Result<Option<ExpiringMembershipsPage>, AbortError> {
+fn build_page(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    group: GroupId,
+) -> Result<Option<ExpiringMembershipsPage>, AbortError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let Some(found) = list_expiring(view, visitor.realm(), group, PAGE_SIZE, &visitor.caller)? else { return Ok(None) };
     let rows = found.members.into_iter().map(|(expiry_ms, user)| ExpiringMemberRow {
@@ -119,7 +130,8 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, group: GroupId) -
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let notice = (!visitor.query_param("done").is_empty()).then(|| visitor.lang().text("group-ends-done"));
-    render(&visitor, group_id_from_path(&visitor.page)?, ExpiringPageState { notice, ..ExpiringPageState::default() }).await
+    render(&visitor, group_id_from_path(&visitor.page)?, ExpiringPageState { notice, ..ExpiringPageState::default() })
+        .await
 }
 
 /// Handles `POST /requests/groups/{group}`. Each membership is extended separately, so that one failure does not block
@@ -130,7 +142,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if visitor.is_redisplay() {
         return render(&visitor, group, ExpiringPageState::default()).await;
     }
-    let selected = form.parameters().iter().filter_map(|(name, _)| UserId::parse(name.strip_prefix(USER_FIELD_PREFIX)?).ok());
+    let selected =
+        form.parameters().iter().filter_map(|(name, _)| UserId::parse(name.strip_prefix(USER_FIELD_PREFIX)?).ok());
     let selected: Vec<UserId> = selected.take(PAGE_SIZE).collect();
     let bad_request = ExpiringPageState { status: StatusCode::BAD_REQUEST, ..ExpiringPageState::default() };
     if selected.is_empty() {
@@ -158,5 +171,10 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Some(ExtendMembershipError::NotLater | ExtendMembershipError::Membership(_)) => "group-ends-not-later",
         Some(ExtendMembershipError::NotMember) => "group-ends-left",
     };
-    render(&visitor, group, ExpiringPageState { faults: FormErrors::single(EXPIRY_FIELD, lang.text(key)), ..bad_request }).await
+    render(
+        &visitor,
+        group,
+        ExpiringPageState { faults: FormErrors::single(EXPIRY_FIELD, lang.text(key)), ..bad_request },
+    )
+    .await
 }

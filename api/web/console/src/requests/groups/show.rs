@@ -7,24 +7,24 @@ use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, PermissionDenial, Read as _, View};
-use woad_enrolment::group_request::{ResolvedGroupRequest, find_request, build_view, list_pending};
+use woad_enrolment::group_request::{ResolvedGroupRequest, build_view, find_request, list_pending};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::RequestId;
 use woad_identity::group_request::GroupRequestState;
 use woad_identity::text::fold;
-use woad_ui::menu::MenuSection;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::menu::MenuSection;
 
 use crate::requests::tabs::{RequestsTab, build_tabs};
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::html::{message_with_two_texts, plain};
+use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputKind};
 use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::page_request::PageRequest;
-use woad_ui::{time_format, page};
+use woad_ui::{page, time_format};
 
 /// The number of requests on a page, which is also how many can be decided at once.
 pub(super) const PAGE_SIZE: usize = woad_ui::pagination::MAX_SELECTABLE_ROWS;
@@ -110,7 +110,10 @@ fn describe_outcome(lang: Lang, request: &ResolvedGroupRequest) -> (Safe<String>
 }
 
 /// Renders the page.
-pub(super) async fn render(visitor: &AuthenticatedRequest, state: GroupRequestsPageState) -> Result<Response, PageError> {
+pub(super) async fn render(
+    visitor: &AuthenticatedRequest,
+    state: GroupRequestsPageState,
+) -> Result<Response, PageError> {
     let template = visitor.read(|view| build_page(visitor, view)).await?;
     let GroupRequestsPageState { status, refusal: error, faults: errors } = state;
     let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
@@ -145,11 +148,8 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
         let text = fold::word(&search);
         rows.retain(|row| row.matches_search(&text));
     }
-    let count = lang.with(
-        if search.is_empty() { "group-requests-count" } else { "group-requests-found" },
-        "count",
-        rows.len(),
-    );
+    let count =
+        lang.with(if search.is_empty() { "group-requests-count" } else { "group-requests-found" }, "count", rows.len());
     let more = rows.len() > PAGE_SIZE;
     rows.truncate(PAGE_SIZE);
     let submitted = |name: &str| visit.call.form.get(name).unwrap_or_default().to_owned();

@@ -4,17 +4,21 @@ use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::Permission;
 use woad_identity::aup;
 use woad_identity::user::{UserStatus, Users};
-use woad_ui::time_format;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::time_format;
 
+use super::action::UserAction;
 use super::is_allowed;
 use super::section::{SectionButton, SectionRow, UserSection};
-use super::action::UserAction;
 use crate::users::bulk_action::BulkActionKind;
 
 /// Builds the row for the user's AUP signature. Returns `None` if the realm has no AUP or the account is a service
 /// account.
-pub(super) fn aup_row(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<Option<SectionRow>, AbortError> {
+pub(super) fn aup_row(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<Option<SectionRow>, AbortError> {
     let (lang, id) = (visitor.lang(), user.key.1);
     let Some(aup) = aup::get(view, visitor.realm())?.filter(|_| !user.row.service_account) else {
         return Ok(None);
@@ -39,7 +43,11 @@ pub(super) fn aup_row(visitor: &AuthenticatedRequest, view: &View<'_>, user: &St
 }
 
 /// Builds the sections for attributes, which clients may see, and for labels.
-pub(super) fn attribute_sections(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<[UserSection; 2], AbortError> {
+pub(super) fn attribute_sections(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<[UserSection; 2], AbortError> {
     let (lang, id) = (visitor.lang(), user.key.1);
     let is_administrator = visitor.has_permission(view, Permission::Administer)?;
     let line = |(name, value): (String, &str), step| {
@@ -52,8 +60,11 @@ pub(super) fn attribute_sections(visitor: &AuthenticatedRequest, view: &View<'_>
     let attributes =
         user.row.attributes.iter().map(|item| line((item.name.clone(), &item.value), UserAction::RemoveAttribute));
     let label = |prefix: &str, name: &str| if prefix.is_empty() { name.to_owned() } else { format!("{prefix}/{name}") };
-    let labels =
-        user.row.labels.iter().map(|item| line((label(&item.prefix, &item.name), &item.value), UserAction::RemoveLabel));
+    let labels = user
+        .row
+        .labels
+        .iter()
+        .map(|item| line((label(&item.prefix, &item.name), &item.value), UserAction::RemoveLabel));
     Ok([
         UserSection::new(lang, "attributes", "person-attributes", attributes.collect()),
         UserSection::new(lang, "labels", "person-labels", labels.collect()),
@@ -61,10 +72,17 @@ pub(super) fn attribute_sections(visitor: &AuthenticatedRequest, view: &View<'_>
 }
 
 /// Builds the buttons for rarely used additions.
-pub(super) fn extra_buttons(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<Vec<SectionButton>, AbortError> {
+pub(super) fn extra_buttons(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<Vec<SectionButton>, AbortError> {
     let (lang, id) = (visitor.lang(), user.key.1);
     let is_administrator = visitor.has_permission(view, Permission::Administer)?;
-    let (can_edit, can_link) = (is_allowed(visitor, view, Permission::UpdateUser(id))?, is_allowed(visitor, view, Permission::ManageLinks(id))?);
+    let (can_edit, can_link) = (
+        is_allowed(visitor, view, Permission::UpdateUser(id))?,
+        is_allowed(visitor, view, Permission::ManageLinks(id))?,
+    );
     let can_link_certificate = is_allowed(visitor, view, Permission::LinkCertificate(id))?;
     let all = [
         (is_administrator, UserAction::GrantRole, "person-give-role"),
@@ -96,7 +114,12 @@ pub(super) fn account_section(
     // Users cannot lock themselves out here.
     if can_edit && id != visitor.user_id() {
         if row.status()? != UserStatus::Suspended {
-            section.buttons.push(SectionButton::bulk_action(lang.text("people-suspend"), id, BulkActionKind::Suspend, ""));
+            section.buttons.push(SectionButton::bulk_action(
+                lang.text("people-suspend"),
+                id,
+                BulkActionKind::Suspend,
+                "",
+            ));
         }
         section.buttons.push(SectionButton::user_action(lang.text("person-delete"), id, UserAction::Delete, &[]));
         if visitor.has_permission(view, Permission::Administer)? {

@@ -5,13 +5,13 @@ use woad_enrolment::forgotten_password;
 use woad_identity::access::Permission;
 use woad_identity::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, Users};
 use woad_identity::{ClientId, UserId};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
 use woad_ui::time_format;
-use woad_ui::authenticated_request::AuthenticatedRequest;
 
+use super::action::UserAction;
 use super::is_allowed;
 use super::section::{SectionButton, SectionRow, UserSection};
-use super::action::UserAction;
 
 /// Returns `label`, or the fallback if the label is empty.
 fn label_or(label: &str, fallback: &str) -> String {
@@ -37,10 +37,17 @@ fn factors_row(visitor: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> R
 }
 
 /// Builds the section with the user's password, second factors, certificates, SSH keys and linked external identities.
-pub(super) fn credentials_section(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<UserSection, AbortError> {
+pub(super) fn credentials_section(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<UserSection, AbortError> {
     let (lang, id, row, now) = (visitor.lang(), user.key.1, &user.row, view.now());
     let reader = visitor.authorize_read(view, Permission::ReadUser(id))?;
-    let (can_edit, can_link) = (is_allowed(visitor, view, Permission::UpdateUser(id))?, is_allowed(visitor, view, Permission::ManageLinks(id))?);
+    let (can_edit, can_link) = (
+        is_allowed(visitor, view, Permission::UpdateUser(id))?,
+        is_allowed(visitor, view, Permission::ManageLinks(id))?,
+    );
     let has_password = reader.has_password(id)?;
     let is_forbidden = woad_identity::password::find_forbidding_source(view, user)?.is_some();
     let can_edit = can_edit && !is_forbidden;
@@ -56,7 +63,10 @@ pub(super) fn credentials_section(visitor: &AuthenticatedRequest, view: &View<'_
         ..SectionRow::default()
     }];
     let remove = |what: &str, action: UserAction, fields: &[(&str, &str)]| {
-        can_link.then(|| SectionButton::user_action(lang.with("person-unlink", "what", what), id, action, fields)).into_iter().collect()
+        can_link
+            .then(|| SectionButton::user_action(lang.with("person-unlink", "what", what), id, action, fields))
+            .into_iter()
+            .collect()
     };
     let certificate = |item: &Certificate| {
         // Use the format that grid software uses.
@@ -67,7 +77,11 @@ pub(super) fn credentials_section(visitor: &AuthenticatedRequest, view: &View<'_
         let expired = item.not_after().filter(|at| *at <= now.seconds()).map(|_| lang.text("person-certificate-ended"));
         SectionRow {
             details: [lang.text("account-identity-certificate"), subject].into_iter().chain(expired).collect(),
-            buttons: remove(&what, UserAction::RemoveCertificate, &[("subject", &item.subject), ("issuer", &item.issuer)]),
+            buttons: remove(
+                &what,
+                UserAction::RemoveCertificate,
+                &[("subject", &item.subject), ("issuer", &item.issuer)],
+            ),
             what,
             ..SectionRow::default()
         }
@@ -101,7 +115,11 @@ pub(super) fn credentials_section(visitor: &AuthenticatedRequest, view: &View<'_
 
 /// Builds the row for the user's sessions. Returns `None` if there is no session or sign-in to show, or the caller may
 /// not see them.
-pub(super) fn sessions_row(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<Option<SectionRow>, AbortError> {
+pub(super) fn sessions_row(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<Option<SectionRow>, AbortError> {
     let (lang, id) = (visitor.lang(), user.key.1);
     if !visitor.has_permission(view, Permission::ReadOwned(id))? {
         return Ok(None);
@@ -112,8 +130,9 @@ pub(super) fn sessions_row(visitor: &AuthenticatedRequest, view: &View<'_>, user
         return Ok(None);
     }
     let last = last.map(|at| lang.with("person-last-login", "day", time_format::format_date(lang, at.0).words));
-    let end = (count > 0 && is_allowed(visitor, view, Permission::ManageSessions(id))?)
-        .then(|| SectionButton::user_action(lang.text("account-session-end-all"), id, UserAction::SignOutEverywhere, &[]));
+    let end = (count > 0 && is_allowed(visitor, view, Permission::ManageSessions(id))?).then(|| {
+        SectionButton::user_action(lang.text("account-session-end-all"), id, UserAction::SignOutEverywhere, &[])
+    });
     Ok(Some(SectionRow {
         what: lang.with("person-sessions", "count", count),
         details: last.into_iter().collect(),
@@ -123,17 +142,25 @@ pub(super) fn sessions_row(visitor: &AuthenticatedRequest, view: &View<'_>, user
 }
 
 /// Builds the section with the clients that have access to the account and those that the user owns.
-pub(super) fn clients_section(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<UserSection, AbortError> {
+pub(super) fn clients_section(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<UserSection, AbortError> {
     let (lang, id, mut lines) = (visitor.lang(), user.key.1, Vec::new());
     if visitor.has_permission(view, Permission::ReadOwned(id))? {
-        let (reader, can_act) = (visitor.authorize_read(view, Permission::ReadOwned(id))?, is_allowed(visitor, view, Permission::ManageSessions(id))?);
+        let (reader, can_act) = (
+            visitor.authorize_read(view, Permission::ReadOwned(id))?,
+            is_allowed(visitor, view, Permission::ManageSessions(id))?,
+        );
         let can_read_clients = visitor.has_permission(view, Permission::ReadClients)?;
         let href = |client: &ClientId| can_read_clients.then(|| crate::clients::href(client, ""));
         for access in reader.client_access(id)?.clients {
             let what = client_summary::display_name(&access.client).to_owned();
             let client = &access.client.key.1;
             let label = lang.with("person-withdraw-access", "application", what.as_str());
-            let revoke = || SectionButton::user_action(label, id, UserAction::RevokeConsent, &[("client", client.as_str())]);
+            let revoke =
+                || SectionButton::user_action(label, id, UserAction::RevokeConsent, &[("client", client.as_str())]);
             let since = time_format::format_date(lang, access.since_ms).words;
             lines.push(SectionRow {
                 href: href(client),

@@ -4,12 +4,12 @@ use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::Permission;
 use woad_identity::role::Role;
 use woad_identity::user::{LinkedIdentity, Users};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::html::plain;
-use woad_ui::input::{InputChoice, FormInput, InputKind};
-use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::i18n::Lang;
-use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::input::{FormInput, InputChoice, InputKind};
 
 use super::action::UserAction;
 use super::{href, user_label};
@@ -35,14 +35,18 @@ pub(super) const MANAGER: &str = "manager";
 /// action needs no confirmation.
 const fn title_and_submit_keys(action: UserAction) -> Option<(&'static str, &'static str)> {
     Some(match action {
-        UserAction::EmailLink | UserAction::ShowLink | UserAction::RemoveAttribute | UserAction::RemoveLabel => return None,
+        UserAction::EmailLink | UserAction::ShowLink | UserAction::RemoveAttribute | UserAction::RemoveLabel => {
+            return None;
+        }
         UserAction::ResetFactors => ("person-ask-reset-factors", "person-reset-factors"),
         UserAction::SignOutEverywhere => ("person-ask-end-access", "account-session-end-all"),
         UserAction::RevokeConsent => ("person-ask-withdraw", "person-withdraw"),
         UserAction::AddCertificate => ("person-ask-certificate", "person-add"),
         UserAction::AddKey => ("person-ask-key", "person-add"),
         UserAction::AddLogin => ("person-ask-login", "person-add"),
-        UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::RemoveLogin => ("person-ask-unlink", "person-unlink-it"),
+        UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::RemoveLogin => {
+            ("person-ask-unlink", "person-unlink-it")
+        }
         UserAction::GrantRole => ("person-ask-role", "person-give"),
         UserAction::RevokeRole => ("person-ask-withdraw-role", "person-withdraw"),
         UserAction::RequireAupSignature => ("person-ask-sign-again", "person-ask-again"),
@@ -72,20 +76,31 @@ const fn effect_key(action: UserAction) -> Option<&'static str> {
 
 /// Counts what a user loses with their account. Help desk staff may lack the permission to see the user's sessions and
 /// clients.
-fn deletion_counts(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<Vec<(&'static str, usize)>, AbortError> {
+fn deletion_counts(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<Vec<(&'static str, usize)>, AbortError> {
     let (id, row) = (user.key.1, &user.row);
     let groups = visitor.authorize_read(view, Permission::ReadUserGroups(id))?.user_memberships(id)?.len();
     let identities = row.certificates.len() + row.ssh_keys.len() + row.linked.len();
     let mut all = vec![("person-loses-groups", groups), ("person-loses-identities", identities)];
     all.extend(usage_counts(visitor, view, user)?);
     if visitor.has_permission(view, Permission::ReadOwned(id))? {
-        all.push(("person-loses-own", visitor.authorize_read(view, Permission::ReadOwned(id))?.owned_clients(id)?.len()));
+        all.push((
+            "person-loses-own",
+            visitor.authorize_read(view, Permission::ReadOwned(id))?.owned_clients(id)?.len(),
+        ));
     }
     Ok(all)
 }
 
 /// Counts the user's sessions and the clients that have access to the account.
-fn usage_counts(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<Vec<(&'static str, usize)>, AbortError> {
+fn usage_counts(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<Vec<(&'static str, usize)>, AbortError> {
     let id = user.key.1;
     if !visitor.has_permission(view, Permission::ReadOwned(id))? {
         return Ok(Vec::new());
@@ -122,10 +137,17 @@ async fn build_inputs(visitor: &AuthenticatedRequest, action: UserAction) -> Res
     let mut all = match action {
         UserAction::AddCertificate => vec![
             make_optional(
-                FormInput { typed: InputKind::TextArea, max: 16_384, ..text_input(lang, CERTIFICATE, "person-certificate") },
+                FormInput {
+                    typed: InputKind::TextArea,
+                    max: 16_384,
+                    ..text_input(lang, CERTIFICATE, "person-certificate")
+                },
                 lang.text("person-certificate-hint"),
             ),
-            make_optional(FormInput { max: 1024, ..text_input(lang, SUBJECT, "certificate-subject") }, lang.text("person-names-hint")),
+            make_optional(
+                FormInput { max: 1024, ..text_input(lang, SUBJECT, "certificate-subject") },
+                lang.text("person-names-hint"),
+            ),
             make_optional(FormInput { max: 1024, ..text_input(lang, ISSUER, "certificate-issuer") }, String::new()),
         ],
         UserAction::AddKey => {
@@ -186,7 +208,11 @@ pub(super) fn confirmation_token(action: UserAction, counts: &[(&str, usize)]) -
 }
 
 /// Builds the confirmation page. Returns `None` if the action needs none.
-pub(super) async fn build(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, action: UserAction) -> Result<Option<ConfirmationPrompt>, PageError> {
+pub(super) async fn build(
+    visitor: &AuthenticatedRequest,
+    user: &StoredRecord<Users>,
+    action: UserAction,
+) -> Result<Option<ConfirmationPrompt>, PageError> {
     let (lang, id) = (visitor.lang(), user.key.1);
     let Some((title, submit)) = title_and_submit_keys(action) else { return Ok(None) };
     let counts = visitor.read(|view| match action {

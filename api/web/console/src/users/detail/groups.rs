@@ -3,11 +3,11 @@
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_identity::access::{self, Permission};
 use woad_identity::user::Users;
-use woad_ui::time_format;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::time_format;
 
-use super::section::{SectionButton, SectionRow, UserSection};
 use super::action::UserAction;
+use super::section::{SectionButton, SectionRow, UserSection};
 use crate::users::bulk_action::BulkActionKind;
 use crate::users::roles;
 
@@ -16,7 +16,11 @@ use crate::users::roles;
 const MAX_GROUPS_WITH_BUTTONS: usize = 50;
 
 /// Builds the section with the user's current and future groups that the caller may see.
-pub(super) fn groups_section(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<UserSection, AbortError> {
+pub(super) fn groups_section(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<UserSection, AbortError> {
     let (lang, id, now_ms) = (visitor.lang(), user.key.1, view.now().0);
     let reader = visitor.authorize_read(view, Permission::ReadUserGroups(id))?;
     let mut all = Vec::new();
@@ -35,8 +39,14 @@ pub(super) fn groups_section(visitor: &AuthenticatedRequest, view: &View<'_>, us
         let from = (row.starts_ms > now_ms).then(|| day("person-group-from", row.starts_ms));
         // An expiry at midnight is shown as the day before.
         let until = (row.ends_ms != 0).then(|| day("person-group-until", row.ends_ms.saturating_sub(1)));
-        let leave =
-            || SectionButton::bulk_action(lang.with("person-leave", "group", name.as_str()), id, BulkActionKind::RemoveFromGroup, &group.to_string());
+        let leave = || {
+            SectionButton::bulk_action(
+                lang.with("person-leave", "group", name.as_str()),
+                id,
+                BulkActionKind::RemoveFromGroup,
+                &group.to_string(),
+            )
+        };
         lines.push(SectionRow {
             what: name.clone(),
             href: Some(format!("/groups/{group}")),
@@ -48,20 +58,30 @@ pub(super) fn groups_section(visitor: &AuthenticatedRequest, view: &View<'_>, us
     section.none = lang.text("person-groups-none");
     if visitor.has_permission(view, Permission::CreateSubgroups)? {
         section.buttons.push(SectionButton::bulk_action(lang.text("people-join"), id, BulkActionKind::AddToGroup, ""));
-        section.buttons.extend((!are_few).then(|| SectionButton::bulk_action(lang.text("people-leave"), id, BulkActionKind::RemoveFromGroup, "")));
+        section.buttons.extend(
+            (!are_few).then(|| {
+                SectionButton::bulk_action(lang.text("people-leave"), id, BulkActionKind::RemoveFromGroup, "")
+            }),
+        );
     }
     Ok(section)
 }
 
 /// Builds the section with the user's roles: permanent, temporary, or held through a group.
-pub(super) fn roles_section(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<UserSection, AbortError> {
+pub(super) fn roles_section(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<UserSection, AbortError> {
     let (lang, id) = (visitor.lang(), user.key.1);
     let reader = visitor.authorize_read(view, Permission::ReadAccount(id))?;
     let is_administrator = visitor.has_permission(view, Permission::Administer)?;
     let mut lines = Vec::new();
     for held in reader.user_roles(user)? {
-        let group_name = held.role.group().map(|group| reader.full_name(group)).transpose()?.flatten().unwrap_or_default();
-        let what = roles::label(lang, held.role).unwrap_or_else(|| lang.with("person-role-manager", "group", group_name));
+        let group_name =
+            held.role.group().map(|group| reader.full_name(group)).transpose()?.flatten().unwrap_or_default();
+        let what =
+            roles::label(lang, held.role).unwrap_or_else(|| lang.with("person-role-manager", "group", group_name));
         let by = held.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
         let until = (held.ends_ms != 0).then(|| time_format::format_date(lang, held.ends_ms.saturating_sub(1)).words);
         let until = until.map(|day| lang.with("person-group-until", "day", day));

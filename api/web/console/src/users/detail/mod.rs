@@ -1,13 +1,13 @@
 //! `/people/{id}`: a user's profile, account status, credentials and memberships, and the actions on them.
 
 mod account;
+mod action;
+mod authentication;
+mod confirm;
 mod groups;
 mod password_link;
-mod confirm;
 mod section;
 mod show;
-mod authentication;
-mod action;
 mod submit;
 
 use raft_store_core::{AbortError, Read, StoredRecord};
@@ -16,8 +16,8 @@ use woad_http::page::PageErrorKind;
 use woad_identity::UserId;
 use woad_identity::access::{self, Permission};
 use woad_identity::user::Users;
-use woad_ui::error::PageError;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
 
 pub(super) use password_link::show as show_link;
 pub(super) use show::show;
@@ -43,7 +43,11 @@ pub(super) fn user_label(user: &StoredRecord<Users>) -> String {
 
 /// Returns whether the caller has a permission, including one on a specific user, so that a page offers only allowed
 /// actions.
-pub(super) fn is_allowed(visitor: &AuthenticatedRequest, read: &impl Read, permission: Permission) -> Result<bool, AbortError> {
+pub(super) fn is_allowed(
+    visitor: &AuthenticatedRequest,
+    read: &impl Read,
+    permission: Permission,
+) -> Result<bool, AbortError> {
     match access::authorize(read, visitor.realm(), &visitor.caller, permission) {
         Ok(_) => Ok(true),
         Err(abort) if abort.denial().is_some() => Ok(false),

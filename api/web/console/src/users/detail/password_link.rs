@@ -8,13 +8,13 @@ use woad_enrolment::email;
 use woad_identity::link::{self, CreateLinkError, LinkKind, MAX_LIFETIME};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::{UserId, realm};
-use woad_ui::error::PageError;
-use woad_ui::menu::MenuSection;
-use woad_ui::time_format;
-use woad_ui::page;
-use woad_ui::layout::PageLayout;
-use woad_ui::i18n::Lang;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::i18n::Lang;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
+use woad_ui::time_format;
 
 use super::href;
 

@@ -3,8 +3,8 @@
 use woad_identity::UserId;
 use woad_ui::i18n::Lang;
 
-use super::href;
 use super::action::UserAction;
+use super::href;
 use crate::users::bulk_action::BulkActionKind;
 
 /// A section with more rows than this is collapsed, to keep the rest of the page within reach.
@@ -21,10 +21,11 @@ impl SectionButton {
     /// Builds a button that applies a bulk action to this user only.
     pub(super) fn bulk_action(label: String, id: UserId, kind: BulkActionKind, argument: &str) -> Self {
         let user_id = id.to_string();
-        let fields = [("act", kind.name()), ("people", user_id.as_str()), ("page", user_id.as_str()), ("about", argument)]
-            .into_iter()
-            .filter(|(_, value)| !value.is_empty())
-            .map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let fields =
+            [("act", kind.name()), ("people", user_id.as_str()), ("page", user_id.as_str()), ("about", argument)]
+                .into_iter()
+                .filter(|(_, value)| !value.is_empty())
+                .map(|(name, value)| (name.to_owned(), value.to_owned()));
         Self { words: label, action: "/people".to_owned(), fields: fields.collect() }
     }
 

@@ -10,15 +10,15 @@ use woad_identity::access::Permission;
 use woad_identity::access_blocker::{self, AccessBlocker};
 use woad_identity::session::Amr;
 use woad_identity::user::Users;
-use woad_ui::error::PageError;
-use woad_ui::menu::MenuSection;
-use woad_ui::time_format;
-use woad_ui::page;
-use woad_ui::layout::PageLayout;
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::error::PageError;
+use woad_ui::layout::PageLayout;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
+use woad_ui::time_format;
 
 use super::section::{SectionButton, UserSection};
-use super::{account, groups, href, is_allowed, user_label, load_user, authentication};
+use super::{account, authentication, groups, href, is_allowed, load_user, user_label};
 use crate::users::bulk_action::BulkActionKind;
 
 #[derive(Template)]
@@ -54,7 +54,8 @@ fn blocker_notice(
         Some(AccessBlocker::Suspended) => {
             let message = lang.with("person-suspended", "day", day(user.row.status_changed_ms));
             let resume = is_allowed(visitor, view, Permission::UpdateUser(id))?;
-            let resume = resume.then(|| SectionButton::bulk_action(lang.text("people-let-in"), id, BulkActionKind::Resume, ""));
+            let resume =
+                resume.then(|| SectionButton::bulk_action(lang.text("people-let-in"), id, BulkActionKind::Resume, ""));
             Some((message, resume))
         }
         Some(AccessBlocker::Ended) => {
@@ -81,7 +82,11 @@ fn profile_facts(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, can
     all.into_iter().filter(|(_, value)| !value.is_empty()).map(|(key, value)| (lang.text(key), value)).collect()
 }
 
-fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<UserPage, AbortError> {
+fn build_page(
+    visitor: &AuthenticatedRequest,
+    view: &View<'_>,
+    user: &StoredRecord<Users>,
+) -> Result<UserPage, AbortError> {
     let (lang, shell, id) = (visitor.lang(), visitor.shell(view, MenuSection::Users)?, user.key.1);
     let can_read = visitor.has_permission(view, Permission::ReadUsers)?;
     let mut sections = vec![groups::groups_section(visitor, view, user)?];

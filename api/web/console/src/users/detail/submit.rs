@@ -7,28 +7,28 @@ use woad_enrolment::password_link;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::realm::{self, Realms};
-use woad_identity::role::{self, RoleHolder, Role};
-use woad_identity::step::{self, TransactionStep as _, HandlerError};
+use woad_identity::role::{self, Role, RoleHolder};
+use woad_identity::step::{self, HandlerError, TransactionStep as _};
 use woad_identity::text::trim;
 use woad_identity::user::{
-    self, Attribute, CertificateIdentity, Label, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey, Provenance,
-    SshPublicKey, Users,
+    self, Attribute, CertificateIdentity, Label, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey,
+    Provenance, SshPublicKey, Users,
 };
-use woad_identity::{ClientId, DomainError, GroupId, UserId, consent, erasure, factor, aup, session};
-use woad_ui::error::PageError;
-use woad_ui::form_errors::FormErrors;
-use woad_ui::expiry_date::parse_end_of_day;
-use woad_ui::menu::MenuSection;
-use woad_ui::flash::FlashMessage;
-use woad_ui::page;
-use woad_ui::confirmation::ConfirmationPrompt;
-use woad_ui::i18n::Lang;
+use woad_identity::{ClientId, DomainError, GroupId, UserId, aup, consent, erasure, factor, session};
 use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::error::PageError;
+use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::flash::FlashMessage;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::i18n::Lang;
+use woad_ui::menu::MenuSection;
+use woad_ui::page;
 
-use super::confirm::{self, CERTIFICATE, DAY, GROUP, ISSUER, KEY, KIND, MANAGER, NAME, ROLE, SUBJECT, VALUE};
 use super::action::UserAction;
-use super::{href, password_link, user_label, load_user};
-use crate::groups::picker::{self, GroupSelection, GroupScope};
+use super::confirm::{self, CERTIFICATE, DAY, GROUP, ISSUER, KEY, KIND, MANAGER, NAME, ROLE, SUBJECT, VALUE};
+use super::{href, load_user, user_label};
+use crate::groups::picker::{self, GroupScope, GroupSelection};
 
 const PROVENANCE: Provenance = Provenance::Administrator;
 
@@ -66,7 +66,9 @@ async fn run_in_transaction<T: Send>(
     mut operation: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>) -> Result<T, HandlerError<DomainError>> + Send,
 ) -> Result<Result<T, DomainError>, PageError> {
     let run = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else { return Err(AbortError::denied(PermissionDenial::CredentialInvalid)) };
+        let Some(realm) = realm::get(tx, visitor.realm())? else {
+            return Err(AbortError::denied(PermissionDenial::CredentialInvalid));
+        };
         step::run_all(tx, |tx| operation(tx, &realm))
     });
     run.await
@@ -83,7 +85,11 @@ fn parse_certificate(form: &Form) -> Result<CertificateIdentity, LinkIdentityErr
 }
 
 /// Links or unlinks a certificate, an SSH key or an external identity.
-async fn link_or_unlink(visitor: &AuthenticatedRequest, id: UserId, action: UserAction) -> Result<Result<(), DomainError>, PageError> {
+async fn link_or_unlink(
+    visitor: &AuthenticatedRequest,
+    id: UserId,
+    action: UserAction,
+) -> Result<Result<(), DomainError>, PageError> {
     let (form, realm, caller) = (visitor.form(), visitor.realm(), &visitor.caller);
     let text = |field| trim(form.get(field).unwrap_or_default()).to_owned();
     let login = LinkedIdentity {
@@ -107,8 +113,15 @@ async fn link_or_unlink(visitor: &AuthenticatedRequest, id: UserId, action: User
             UserAction::AddKey => {
                 let key = SshPublicKey::parse(&text(KEY)).map_err(LinkIdentityError::from);
                 let key = key.map_err(|error| HandlerError::Response(error.into()))?;
-                user::add_ssh_key(tx, realm, id, &NewSshKey { key, label: String::new(), primary: false }, PROVENANCE, caller)
-                    .into_result()?;
+                user::add_ssh_key(
+                    tx,
+                    realm,
+                    id,
+                    &NewSshKey { key, label: String::new(), primary: false },
+                    PROVENANCE,
+                    caller,
+                )
+                .into_result()?;
             }
             UserAction::RemoveKey => drop(user::remove_ssh_key(tx, realm, id, &fingerprint, caller).into_result()?),
             UserAction::AddLogin => drop(user::link_identity(tx, realm, id, &login, PROVENANCE, caller).into_result()?),
@@ -195,7 +208,8 @@ async fn update_attribute_or_label(
             (UserAction::SetAttribute, UserAction::RemoveAttribute, before)
         }
         _ => {
-            let before = row.labels.iter().find(|item| item.prefix == prefix && item.name == leaf).map(|item| &item.value);
+            let before =
+                row.labels.iter().find(|item| item.prefix == prefix && item.name == leaf).map(|item| &item.value);
             (UserAction::SetLabel, UserAction::RemoveLabel, before)
         }
     };
@@ -206,18 +220,30 @@ async fn update_attribute_or_label(
 }
 
 /// Emails the user a link to set a new password, or shows the link.
-async fn send_link(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, action: UserAction) -> Result<UserActionOutcome, PageError> {
+async fn send_link(
+    visitor: &AuthenticatedRequest,
+    user: &StoredRecord<Users>,
+    action: UserAction,
+) -> Result<UserActionOutcome, PageError> {
     let (lang, id) = (visitor.lang(), user.key.1);
     let error = if action == UserAction::ShowLink {
-        match password_link::show(visitor, id, &user_label(user)).await? {
+        match super::password_link::show(visitor, id, &user_label(user)).await? {
             Ok(response) => return Ok(UserActionOutcome::Page(response)),
             Err(error) => DomainError::from(error),
         }
     } else {
         let fresh = LinkRandomness::new(visitor.page.random()?, visitor.page.random()?);
-        let sent = run_in_transaction(visitor, |tx, realm| Ok(password_link::send_link(tx, realm, id, &fresh, &visitor.caller).into_result()?));
+        let sent = run_in_transaction(visitor, |tx, realm| {
+            Ok(password_link::send_link(tx, realm, id, &fresh, &visitor.caller).into_result()?)
+        });
         match sent.await? {
-            Ok(to) => return Ok(UserActionOutcome::Message(FlashMessage::success(lang.with("person-done-mailed", "address", to)))),
+            Ok(to) => {
+                return Ok(UserActionOutcome::Message(FlashMessage::success(lang.with(
+                    "person-done-mailed",
+                    "address",
+                    to,
+                ))));
+            }
             Err(error) => error,
         }
     };
@@ -225,7 +251,11 @@ async fn send_link(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, a
 }
 
 /// Deletes or erases the user.
-async fn remove_user(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, action: UserAction) -> Result<UserActionOutcome, PageError> {
+async fn remove_user(
+    visitor: &AuthenticatedRequest,
+    user: &StoredRecord<Users>,
+    action: UserAction,
+) -> Result<UserActionOutcome, PageError> {
     let (lang, id, caller) = (visitor.lang(), user.key.1, &visitor.caller);
     let pseudonym = UserId::from_random(visitor.page.random()?);
     let result = run_in_transaction(visitor, |tx, realm| {
@@ -243,13 +273,19 @@ async fn remove_user(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>,
     })
 }
 
-async fn execute(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, action: UserAction) -> Result<UserActionOutcome, PageError> {
+async fn execute(
+    visitor: &AuthenticatedRequest,
+    user: &StoredRecord<Users>,
+    action: UserAction,
+) -> Result<UserActionOutcome, PageError> {
     let (lang, form, id, caller) = (visitor.lang(), visitor.form(), user.key.1, &visitor.caller);
     // The field on which to report an error, and the message key for success.
     let (field, key, result) = match action {
         UserAction::EmailLink | UserAction::ShowLink => return send_link(visitor, user, action).await,
         UserAction::Delete | UserAction::Erase => return remove_user(visitor, user, action).await,
-        UserAction::AddCertificate => (Some(CERTIFICATE), "person-done-added", link_or_unlink(visitor, id, action).await?),
+        UserAction::AddCertificate => {
+            (Some(CERTIFICATE), "person-done-added", link_or_unlink(visitor, id, action).await?)
+        }
         UserAction::AddKey => (Some(KEY), "person-done-added", link_or_unlink(visitor, id, action).await?),
         UserAction::AddLogin => (Some(SUBJECT), "person-done-added", link_or_unlink(visitor, id, action).await?),
         UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::RemoveLogin => {
@@ -266,9 +302,11 @@ async fn execute(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, act
             Err(errors) => return Ok(UserActionOutcome::InvalidInput(errors)),
         },
         UserAction::RevokeRole => {
-            let role = form.get(ROLE).and_then(parse_role).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
-            let result =
-                run_in_transaction(visitor, |tx, realm| Ok(role::revoke(tx, &realm.key, role, RoleHolder::User(id), caller).into_result()?));
+            let role =
+                form.get(ROLE).and_then(parse_role).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+            let result = run_in_transaction(visitor, |tx, realm| {
+                Ok(role::revoke(tx, &realm.key, role, RoleHolder::User(id), caller).into_result()?)
+            });
             (None, "person-done-role-withdrawn", result.await?)
         }
         UserAction::ResetFactors => {
@@ -301,7 +339,12 @@ async fn execute(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, act
                 "" => None,
                 day => match parse_end_of_day(day) {
                     Some(ms) => Some(ms.saturating_sub(1)),
-                    None => return Ok(UserActionOutcome::InvalidInput(FormErrors::single(DAY, lang.text("group-requests-no-day")))),
+                    None => {
+                        return Ok(UserActionOutcome::InvalidInput(FormErrors::single(
+                            DAY,
+                            lang.text("group-requests-no-day"),
+                        )));
+                    }
                 },
             };
             let result = run_in_transaction(visitor, |tx, realm| {
@@ -313,7 +356,9 @@ async fn execute(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, act
     };
     Ok(match (result, field) {
         (Ok(()), _) => UserActionOutcome::Message(FlashMessage::success(lang.text(key))),
-        (Err(error), Some(field)) => UserActionOutcome::InvalidInput(FormErrors::single(field, error_message(lang, &error))),
+        (Err(error), Some(field)) => {
+            UserActionOutcome::InvalidInput(FormErrors::single(field, error_message(lang, &error)))
+        }
         (Err(error), None) => UserActionOutcome::Message(FlashMessage::failure(error_message(lang, &error))),
     })
 }
@@ -322,7 +367,7 @@ async fn execute(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, act
 pub(in crate::users) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let user = load_user(&visitor).await?;
-    let action = UserAction::of(visitor.form()).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let action = UserAction::from_form(visitor.form()).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
     let mut prompt = confirm::build(&visitor, &user, action).await?;
     if let Some(prompt) = prompt.take_if(|prompt| visitor.is_redisplay() || !visitor.has_confirmed(&prompt.sure)) {
         return visitor.render_confirmation(MenuSection::Users, prompt).await;
@@ -336,9 +381,16 @@ pub(in crate::users) async fn submit(services: Services, call: PageCall) -> Resu
         UserActionOutcome::UserRemoved(outcome) => visitor.redirect_with_outcome("/people", outcome).await,
         UserActionOutcome::Page(response) => Ok(response),
         UserActionOutcome::InvalidInput(errors) => match prompt {
-            Some(prompt) => visitor.render_confirmation(MenuSection::Users, ConfirmationPrompt { faults: errors, ..prompt }).await,
+            Some(prompt) => {
+                visitor.render_confirmation(MenuSection::Users, ConfirmationPrompt { faults: errors, ..prompt }).await
+            }
             None => {
-                visitor.redirect_with_outcome(&user_url, FlashMessage::failure(errors.iter().map(|item| item.words.clone()).collect::<String>())).await
+                visitor
+                    .redirect_with_outcome(
+                        &user_url,
+                        FlashMessage::failure(errors.iter().map(|item| item.words.clone()).collect::<String>()),
+                    )
+                    .await
             }
         },
     }

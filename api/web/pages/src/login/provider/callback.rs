@@ -7,7 +7,7 @@ use axum::response::Response;
 use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, TxDecision, View};
 use woad_connectors::provider::{UpstreamLoginError, UpstreamLoginOutcome, handle_callback};
-use woad_connectors::{SourceRequestContext, SourceConnector};
+use woad_connectors::{SourceConnector, SourceRequestContext};
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{AUTH_FAILURE_EVENT, Services, cookie};
@@ -16,17 +16,19 @@ use woad_identity::rejection::RejectionKind;
 use woad_identity::session::Amr;
 use woad_identity::signin::SignInProgress;
 use woad_identity::text::to_single_line;
-use woad_identity_sources::provider::{self, CallbackParams, UpstreamLoginState, UpstreamIdTokenError, UpstreamIdentity};
-use woad_identity_sources::{SourceKind, MappingError, SourceConfig};
+use woad_identity_sources::provider::{
+    self, CallbackParams, UpstreamIdTokenError, UpstreamIdentity, UpstreamLoginState,
+};
+use woad_identity_sources::{MappingError, SourceConfig, SourceKind};
 use woad_ui::urls;
 
-use super::start::redirect_to_hinted;
 use super::failure::ProviderFailureReason;
+use super::start::redirect_to_hinted;
 use crate::error::PageError;
-use crate::login::{redirect, new_session, record_rejection};
+use crate::login::{new_session, record_rejection, redirect_after_login};
 use crate::page;
-use crate::return_target::ReturnTarget;
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 
 /// Redirects a posted response to `GET`. A cross-site post arrives without our cookies; the browser sends them when it
 /// follows this redirect.
@@ -42,11 +44,18 @@ pub(crate) async fn indigo_callback(services: Services, call: PageCall) -> Resul
         return callback_get(services, call).await;
     }
     let visit = PageRequest::new(services, call);
-    let redirect = visit.view(Freshness::Local, |view| redirect_to_hinted(&visit, view, visit.call.query.get("iss"), "")).await?;
+    let redirect =
+        visit.view(Freshness::Local, |view| redirect_to_hinted(&visit, view, visit.call.query.get("iss"), "")).await?;
     Ok(redirect.unwrap_or_else(|| page::see_other("/login")))
 }
 
-pub(crate) fn reject(visit: &PageRequest, source: &SourceConfig, continuation: &str, failure: ProviderFailureReason, reason: &dyn Display) -> Response {
+pub(crate) fn reject(
+    visit: &PageRequest,
+    source: &SourceConfig,
+    continuation: &str,
+    failure: ProviderFailureReason,
+    reason: &dyn Display,
+) -> Response {
     let manager = &source.id;
     tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %manager, %reason, "sign-in at an identity provider rejected");
     if failure == ProviderFailureReason::Unavailable {
@@ -58,8 +67,14 @@ pub(crate) fn reject(visit: &PageRequest, source: &SourceConfig, continuation: &
     failure.redirect_to_login(source, continuation)
 }
 
-async fn sign_in_user(visit: &PageRequest, source: &SourceConfig, identity: &UpstreamIdentity, continuation: &str) -> Result<Response, PageError> {
-    let return_target = visit.view(Freshness::Local, |view| ReturnTarget::open(view, &visit.call.realm, continuation)).await?;
+async fn sign_in_user(
+    visit: &PageRequest,
+    source: &SourceConfig,
+    identity: &UpstreamIdentity,
+    continuation: &str,
+) -> Result<Response, PageError> {
+    let return_target =
+        visit.view(Freshness::Local, |view| ReturnTarget::open(view, &visit.call.realm, continuation)).await?;
     let amr = [Amr::External].into_iter().chain(identity.used_mfa.then_some(Amr::UserVerified)).collect();
     let (token, session) = new_session(visit, amr, return_target.as_ref().map(ReturnTarget::continuation))?;
     let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
@@ -69,7 +84,9 @@ async fn sign_in_user(visit: &PageRequest, source: &SourceConfig, identity: &Ups
     });
     let progress = match result.await? {
         Ok(progress) => progress.ok_or_else(|| visit.fail(PageErrorKind::Stale))?,
-        Err(blocker) => return Ok(reject(visit, source, continuation, ProviderFailureReason::AccountInactive, &blocker.name())),
+        Err(blocker) => {
+            return Ok(reject(visit, source, continuation, ProviderFailureReason::AccountInactive, &blocker.name()));
+        }
     };
     visit.services.metrics.record_sign_in(match progress {
         SignInProgress::SignedIn(_) => SignInOutcome::SignedIn,
@@ -78,7 +95,11 @@ async fn sign_in_user(visit: &PageRequest, source: &SourceConfig, identity: &Ups
     Ok(redirect_after_login(visit, &token, &progress, return_target.as_ref(), str::to_owned))
 }
 
-async fn process_response(visit: &PageRequest, remote: &SourceConnector, login_state: &UpstreamLoginState) -> Result<Response, PageError> {
+async fn process_response(
+    visit: &PageRequest,
+    remote: &SourceConnector,
+    login_state: &UpstreamLoginState,
+) -> Result<Response, PageError> {
     let (source, query, realm) = (remote.source(), &visit.call.query, &visit.call.realm);
     let (path, state) = (visit.call.parts.uri.path(), query.get("state").unwrap_or_default());
     let callback_params = CallbackParams { path, state, issuer: query.get("iss") };
@@ -96,8 +117,13 @@ async fn process_response(visit: &PageRequest, remote: &SourceConnector, login_s
         ));
     };
     let source_context = SourceRequestContext::anonymous(&visit.services, &visit.call.context);
-    complete_sign_in(visit, source, (login_state, continuation), handle_callback(&source_context, (remote, &realm.row), login_state, (callback_params, code)).await)
-        .await
+    complete_sign_in(
+        visit,
+        source,
+        (login_state, continuation),
+        handle_callback(&source_context, (remote, &realm.row), login_state, (callback_params, code)).await,
+    )
+    .await
 }
 
 /// Completes the return from a provider: creates a session, or redirects to registration or to the reason for the
@@ -110,11 +136,16 @@ pub(crate) async fn complete_sign_in(
 ) -> Result<Response, PageError> {
     let realm = &visit.call.realm;
     let rejection = match outcome {
-        Ok(UpstreamLoginOutcome::Linked(identity)) => return sign_in_user(visit, source, &identity, continuation).await,
+        Ok(UpstreamLoginOutcome::Linked(identity)) => {
+            return sign_in_user(visit, source, &identity, continuation).await;
+        }
         Ok(UpstreamLoginOutcome::Unlinked(unlinked)) => {
             let cookie_value = visit.view(Freshness::Local, |view| unlinked.to_cookie(view, &realm.key)).await?;
-            let mut response = page::see_other(if login_state.links { "/account/logins/link" } else { "/login/welcome" });
-            response.headers_mut().extend(cookie::UNLINKED_IDENTITY.set(&cookie_value, None).map(|cookie| (SET_COOKIE, cookie)));
+            let mut response =
+                page::see_other(if login_state.links { "/account/logins/link" } else { "/login/welcome" });
+            response
+                .headers_mut()
+                .extend(cookie::UNLINKED_IDENTITY.set(&cookie_value, None).map(|cookie| (SET_COOKIE, cookie)));
             return Ok(response);
         }
         Err(UpstreamLoginError::Connector(error)) if error.is_internal() => return Err(visit.unavailable(error)),
@@ -125,19 +156,29 @@ pub(crate) async fn complete_sign_in(
         UpstreamLoginError::NotListed => ProviderFailureReason::AccountInactive,
         UpstreamLoginError::AdmissionRuleNotMet => ProviderFailureReason::RuleNotMet,
         UpstreamLoginError::InsufficientClaims(MappingError::GroupOverage(_)) => ProviderFailureReason::GroupsOmitted,
-        UpstreamLoginError::InsufficientClaims(MappingError::MissingId(_)) if source.kind == SourceKind::Saml => ProviderFailureReason::NoIdentifier,
+        UpstreamLoginError::InsufficientClaims(MappingError::MissingId(_)) if source.kind == SourceKind::Saml => {
+            ProviderFailureReason::NoIdentifier
+        }
         UpstreamLoginError::AmbiguousIdentity => ProviderFailureReason::Ambiguous,
-        UpstreamLoginError::InvalidIdToken(UpstreamIdTokenError::UnexpectedIssuer(_)) => ProviderFailureReason::TenantNotAllowed,
-        UpstreamLoginError::InvalidCallback(_) | UpstreamLoginError::InvalidIdToken(_) | UpstreamLoginError::InsufficientClaims(_) => ProviderFailureReason::InvalidResponse,
+        UpstreamLoginError::InvalidIdToken(UpstreamIdTokenError::UnexpectedIssuer(_)) => {
+            ProviderFailureReason::TenantNotAllowed
+        }
+        UpstreamLoginError::InvalidCallback(_)
+        | UpstreamLoginError::InvalidIdToken(_)
+        | UpstreamLoginError::InsufficientClaims(_) => ProviderFailureReason::InvalidResponse,
     };
     Ok(reject(visit, source, continuation, failure, &rejection))
 }
 
 /// Loads the upstream sign-in state from this browser's cookie, for a provider of one of these kinds.
-pub(crate) async fn load_login_state(visit: &PageRequest, accepts_kind: fn(SourceKind) -> bool) -> Result<(UpstreamLoginState, Arc<SourceConnector>), PageError> {
+pub(crate) async fn load_login_state(
+    visit: &PageRequest,
+    accepts_kind: fn(SourceKind) -> bool,
+) -> Result<(UpstreamLoginState, Arc<SourceConnector>), PageError> {
     let (realm, cookie_value) = (&visit.call.realm.key, visit.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default());
     let load = |view: &View<'_>| {
-        let Some((login_state, source)) = UpstreamLoginState::from_cookie(view, realm, cookie_value)?.filter(|(_, source)| accepts_kind(source.kind))
+        let Some((login_state, source)) =
+            UpstreamLoginState::from_cookie(view, realm, cookie_value)?.filter(|(_, source)| accepts_kind(source.kind))
         else {
             return Ok(None);
         };

@@ -73,7 +73,9 @@ impl ProviderFailureReason {
 /// Returns the message for the sign-in page, if its URL specifies a failure.
 pub(in crate::login) fn failure_message(visit: &PageRequest, read: &impl Read) -> Result<Option<String>, AbortError> {
     let query = &visit.call.query;
-    let Some(failure) = ProviderFailureReason::ALL.into_iter().find(|failure| query.get(FAILED) == Some(failure.message_key())) else {
+    let Some(failure) =
+        ProviderFailureReason::ALL.into_iter().find(|failure| query.get(FAILED) == Some(failure.message_key()))
+    else {
         return Ok(None);
     };
     let source = SourceConfig::list_providers(read, &visit.call.realm.key)?

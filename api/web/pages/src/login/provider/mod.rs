@@ -2,12 +2,12 @@
 //! account here yet.
 
 pub(crate) mod callback;
-pub(crate) mod start;
 pub(crate) mod failure;
+pub(crate) mod start;
 mod welcome;
 
-pub(crate) use callback::{callback_get, indigo_callback, callback_post};
+pub(crate) use callback::{callback_get, callback_post, indigo_callback};
+pub(super) use failure::failure_message;
 pub(super) use start::redirect_to_hinted;
 pub(crate) use start::{ProviderButton, list_buttons, start_sign_in};
-pub(super) use failure::failure_message;
 pub(crate) use welcome::{read_unlinked_identity, show_welcome};

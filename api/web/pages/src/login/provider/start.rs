@@ -15,8 +15,8 @@ use woad_ui::urls;
 use super::failure::ProviderFailureReason;
 use crate::error::PageError;
 use crate::page;
-use crate::return_target::ReturnTarget;
 use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
 
 /// The parameter that requests linking the provider's account to the signed-in user.
 pub(crate) const LINK: &str = "link";
@@ -47,8 +47,8 @@ pub(crate) fn list_buttons(
     };
     let button = |remote: &Arc<SourceConnector>| {
         let (source, lang) = (remote.source(), visit.lang);
-        let (key, parameter) =
-            continuation.map_or(("provider-link", (LINK, "true")), |continuation| ("provider-sign-in", ("continue", continuation)));
+        let (key, parameter) = continuation
+            .map_or(("provider-link", (LINK, "true")), |continuation| ("provider-sign-in", ("continue", continuation)));
         ProviderButton {
             href: urls::build(&start_path(source), &[parameter]),
             words: lang.with(key, "provider", source.display_name()),
@@ -68,8 +68,9 @@ pub(in crate::login) fn redirect_to_hinted(
     continuation: &str,
 ) -> Result<Option<Response>, AbortError> {
     let Some(issuer) = issuer else { return Ok(None) };
-    let source =
-        SourceConfig::list_providers(read, &visit.call.realm.key)?.into_iter().find(|source| is_accepted_issuer(source, issuer));
+    let source = SourceConfig::list_providers(read, &visit.call.realm.key)?
+        .into_iter()
+        .find(|source| is_accepted_issuer(source, issuer));
     match source {
         Some(source) => Ok(Some(page::see_other(&urls::build(&start_path(&source), &[("continue", continuation)])))),
         None => crate::saml::sp::redirect_to_hinted(visit, read, issuer, continuation),
@@ -85,7 +86,12 @@ pub(crate) async fn start_sign_in(services: Services, call: PageCall) -> Result<
     };
     let load = |view: &View<'_>| {
         let remote = SourceConnector::list_enabled(&visit.services, view, &realm.key, is_requested)?.pop();
-        Ok((remote, ReturnTarget::open(view, realm, continuation)?, visit.session(view)?.is_some(), view.now().seconds()))
+        Ok((
+            remote,
+            ReturnTarget::open(view, realm, continuation)?,
+            visit.session(view)?.is_some(),
+            view.now().seconds(),
+        ))
     };
     let (remote, return_target, is_signed_in, now) = visit.view(Freshness::Linearizable, load).await?;
     let remote = remote.ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
@@ -93,12 +99,21 @@ pub(crate) async fn start_sign_in(services: Services, call: PageCall) -> Result<
         return Err(visit.fail(PageErrorKind::Stale));
     }
     // A signed-in user is sent to the sign-in page only to re-authenticate.
-    let needs_reauthentication =
-        |return_target: &ReturnTarget| is_signed_in || return_target.request().is_some_and(|pending| pending.request.requires_recent_login());
+    let needs_reauthentication = |return_target: &ReturnTarget| {
+        is_signed_in || return_target.request().is_some_and(|pending| pending.request.requires_recent_login())
+    };
     let reauthenticate_since = return_target.as_ref().is_some_and(needs_reauthentication).then_some(now);
-    let login_state = UpstreamLoginState::new(remote.source(), &visit.random()?, visit.call.query.has(LINK), reauthenticate_since, continuation);
+    let login_state = UpstreamLoginState::new(
+        remote.source(),
+        &visit.random()?,
+        visit.call.query.has(LINK),
+        reauthenticate_since,
+        continuation,
+    );
     let location = if remote.source().kind.is_oauth() {
-        let Ok(metadata) = remote.metadata().await else { return Ok(ProviderFailureReason::Unavailable.redirect_to_login(remote.source(), continuation)) };
+        let Ok(metadata) = remote.metadata().await else {
+            return Ok(ProviderFailureReason::Unavailable.redirect_to_login(remote.source(), continuation));
+        };
         login_state.authorization_url(&realm.row, remote.source(), &metadata, continuation, now)
     } else {
         crate::saml::sp::build_sign_in_url(&visit, &remote, &login_state, continuation).await?

@@ -13,13 +13,16 @@ use woad_identity::realm::RegistrationMode;
 use woad_identity_sources::provider::UnlinkedIdentity;
 
 use crate::error::PageError;
-use crate::html::{message_with_two_texts, escape_text, internal_link};
+use crate::html::{escape_text, internal_link, message_with_two_texts};
 use crate::message::{self, PageMessage};
 use crate::page_request::PageRequest;
 use crate::{language, layout, support};
 
 /// Returns the unlinked identity that this browser has authenticated at a provider.
-pub(crate) fn read_unlinked_identity(visit: &PageRequest, read: &impl Read) -> Result<Option<UnlinkedIdentity>, AbortError> {
+pub(crate) fn read_unlinked_identity(
+    visit: &PageRequest,
+    read: &impl Read,
+) -> Result<Option<UnlinkedIdentity>, AbortError> {
     UnlinkedIdentity::from_cookie(read, &visit.call.realm.key, visit.call.cookie(cookie::UNLINKED_IDENTITY))
 }
 
@@ -35,7 +38,12 @@ pub(crate) async fn show_welcome(services: Services, call: PageCall) -> Result<R
         .ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
     let link = internal_link("/account/logins/link", &lang.text("provider-welcome-link"));
     let mut paragraphs = vec![
-        message_with_two_texts(lang, "provider-welcome", ("provider", &identity.provider), ("name", identity.display_label())),
+        message_with_two_texts(
+            lang,
+            "provider-welcome",
+            ("provider", &identity.provider),
+            ("name", identity.display_label()),
+        ),
         Safe(format!("{} {}", escape_text(&lang.text("register-member")), link.0)),
     ];
     let can_register = identity.may_apply && !matches!(realm.row.registration(), Ok(RegistrationMode::Off) | Err(_));
@@ -49,5 +57,10 @@ pub(crate) async fn show_welcome(services: Services, call: PageCall) -> Result<R
         ));
     }
     let next_link = can_register.then(|| ("/register".to_owned(), lang.text("login-register")));
-    message::render(&visit, StatusCode::OK, PageMessage { title: lang.text("provider-welcome-title"), words: paragraphs, onwards: next_link }).await
+    message::render(
+        &visit,
+        StatusCode::OK,
+        PageMessage { title: lang.text("provider-welcome-title"), words: paragraphs, onwards: next_link },
+    )
+    .await
 }

@@ -7,15 +7,15 @@ use woad_http::page::{SessionlessCall, UploadCall};
 use woad_http::{Services, cookie};
 use woad_identity::RealmId;
 use woad_identity::saml_idp::logout::{self, LogoutRound, LogoutStep};
-use woad_identity::saml_idp::{SamlError, LOGOUT_PATH, ReceivedMessage};
+use woad_identity::saml_idp::{LOGOUT_PATH, ReceivedMessage, SamlError};
 use woad_identity::session::LiveSession;
 
-use super::provider::{reject, load_identity_provider};
+use super::provider::{load_identity_provider, reject};
 use crate::error::PageError;
 use crate::page;
+use crate::page_request::PageRequest;
 use crate::saml::page::{SIGNED_OUT_URL, generate_message_id, render_external_logout};
 use crate::saml::sp::redirect_to_idp_logout;
-use crate::page_request::PageRequest;
 
 const REQUEST: &str = "SAMLRequest";
 const ROUND: &str = "round";
@@ -26,12 +26,19 @@ fn round_url(read: &impl Read, realm: &RealmId, round: &LogoutRound) -> Result<S
 
 /// Returns the URL that leads to `next` by way of the applications that only the browser can notify of this session's
 /// termination.
-pub(crate) fn front_channel_logout_url(read: &impl Read, session: &LiveSession, next: &str) -> Result<String, AbortError> {
+pub(crate) fn front_channel_logout_url(
+    read: &impl Read,
+    session: &LiveSession,
+    next: &str,
+) -> Result<String, AbortError> {
     LogoutRound::for_ending_session(read, session, next)?
         .map_or_else(|| Ok(next.to_owned()), |round| round_url(read, &session.user().key.0, &round))
 }
 
-async fn handle_logout_request(visit: &PageRequest, received: Result<ReceivedMessage, SamlError>) -> Result<Response, PageError> {
+async fn handle_logout_request(
+    visit: &PageRequest,
+    received: Result<ReceivedMessage, SamlError>,
+) -> Result<Response, PageError> {
     let received = match received {
         Ok(received) => received,
         Err(error) => return reject(visit, &error.into()).await,
@@ -39,7 +46,13 @@ async fn handle_logout_request(visit: &PageRequest, received: Result<ReceivedMes
     let (realm, identity_provider) = (&visit.call.realm, load_identity_provider(visit).await?);
     let result = visit.transact(|tx| {
         let session_before = visit.session_to_terminate(tx)?;
-        let result = logout::handle_request(tx, (realm, &identity_provider), &received, session_before.as_ref(), &visit.call.caller(None))?;
+        let result = logout::handle_request(
+            tx,
+            (realm, &identity_provider),
+            &received,
+            session_before.as_ref(),
+            &visit.call.caller(None),
+        )?;
         let is_terminated = visit.session_to_terminate(tx)?.is_none();
         Ok(result.map(|result| result.map(|round| (round, session_before.filter(|_| is_terminated)))))
     });
@@ -48,7 +61,8 @@ async fn handle_logout_request(visit: &PageRequest, received: Result<ReceivedMes
         Err(reason) => return reject(visit, &reason).await,
     };
     let next = visit.view(Freshness::Local, |view| round_url(view, &realm.key, &round)).await?;
-    let idp_redirect = if let Some(session) = &terminated { redirect_to_idp_logout(visit, session, &next).await? } else { None };
+    let idp_redirect =
+        if let Some(session) = &terminated { redirect_to_idp_logout(visit, session, &next).await? } else { None };
     Ok(idp_redirect.unwrap_or_else(|| page::see_other(&next)))
 }
 
@@ -60,10 +74,15 @@ pub(super) async fn logout_get(
     let visit = PageRequest::new(services, call);
     let (call, realm) = (&visit.call, &visit.call.realm.key);
     if call.query.has(REQUEST) {
-        return handle_logout_request(&visit, ReceivedMessage::from_redirect(call.parts.uri.query().unwrap_or_default())).await;
+        return handle_logout_request(
+            &visit,
+            ReceivedMessage::from_redirect(call.parts.uri.query().unwrap_or_default()),
+        )
+        .await;
     }
     let text = call.query.get(ROUND).or_else(|| call.cookie(cookie::UPSTREAM_LOGIN)).unwrap_or_default();
-    let Some(round) = visit.view(Freshness::Local, |view| LogoutRound::from_continuation(view, realm, text)).await? else {
+    let Some(round) = visit.view(Freshness::Local, |view| LogoutRound::from_continuation(view, realm, text)).await?
+    else {
         return Ok(page::see_other(SIGNED_OUT_URL));
     };
     let (identity_provider, id) = (load_identity_provider(&visit).await?, generate_message_id(&visit)?);
@@ -81,7 +100,13 @@ pub(super) async fn logout_post(services: Services, call: UploadCall) -> Result<
     let visit = PageRequest::new(services, call.page);
     let form = &visit.call.form;
     match form.get(REQUEST) {
-        Some(request) => handle_logout_request(&visit, ReceivedMessage::from_post(request, form.get("RelayState").unwrap_or_default())).await,
+        Some(request) => {
+            handle_logout_request(
+                &visit,
+                ReceivedMessage::from_post(request, form.get("RelayState").unwrap_or_default()),
+            )
+            .await
+        }
         // The cookie with the rest of the round arrives with the redirect.
         None => Ok(page::see_other(LOGOUT_PATH)),
     }

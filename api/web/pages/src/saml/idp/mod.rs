@@ -5,7 +5,7 @@ mod provider;
 mod sso;
 
 use woad_http::{Route, Services};
-use woad_identity::saml_idp::{RESPONSE_PATH, LOGOUT_PATH, METADATA_PATH, SSO_PATH};
+use woad_identity::saml_idp::{LOGOUT_PATH, METADATA_PATH, RESPONSE_PATH, SSO_PATH};
 
 pub(crate) use logout::front_channel_logout_url;
 

@@ -2,7 +2,7 @@
 
 use axum::response::{IntoResponse as _, Response};
 use http::header::CONTENT_TYPE;
-use raft_store_core::{Freshness, ClusterLevel, Read as _};
+use raft_store_core::{ClusterLevel, Freshness, Read as _};
 use tokio::sync::Mutex;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
@@ -23,13 +23,15 @@ pub(super) async fn load_identity_provider(visit: &PageRequest) -> Result<LocalI
         return Ok(identity_provider);
     }
     let guard = KEY_GENERATION_LOCK.lock().await;
-    let lookup = visit
-        .view(Freshness::Linearizable, |view| Ok((saml_idp::load_provider(view, realm)?.is_some(), view.level(), view.now())));
+    let lookup = visit.view(Freshness::Linearizable, |view| {
+        Ok((saml_idp::load_provider(view, realm)?.is_some(), view.level(), view.now()))
+    });
     let (has_key, level, now) = lookup.await?;
     if !has_key && level >= ClusterLevel::RELEASE_0_3 {
         let name = realm.key.to_string();
         // The lock is held until the computation finishes, even if the request is dropped.
-        let generated = tokio::task::spawn_blocking(move || (SamlKeyPairs::generate(&name, now.seconds()), guard)).await;
+        let generated =
+            tokio::task::spawn_blocking(move || (SamlKeyPairs::generate(&name, now.seconds()), guard)).await;
         let Ok((Ok(pem), _alone)) = generated else { return Err(visit.fail(PageErrorKind::Unavailable)) };
         visit.transact(|tx| saml_idp::store_key_if_absent(tx, &realm.key, &pem)).await?;
     }

@@ -6,20 +6,25 @@ use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind, PageRenderer as _, UploadCall};
 use woad_identity::ClientId;
 use woad_identity::authorize::FormPostResponse;
-use woad_identity::saml_idp::{self, SamlError, PendingSamlRequest, ReceivedMessage, AssertionContent, FailureStatus};
+use woad_identity::saml_idp::{self, AssertionContent, FailureStatus, PendingSamlRequest, ReceivedMessage, SamlError};
 
-use super::provider::{reject, load_identity_provider};
-use crate::error::{PageError, DefaultPageRenderer};
+use super::provider::{load_identity_provider, reject};
+use crate::error::{DefaultPageRenderer, PageError};
 use crate::page;
-use crate::saml::page::generate_message_id;
 use crate::page_request::PageRequest;
+use crate::saml::page::generate_message_id;
 
 const RELAY_STATE: &str = "RelayState";
 
-async fn handle_authn_request(visit: &PageRequest, received: Result<ReceivedMessage, SamlError>) -> Result<Response, PageError> {
+async fn handle_authn_request(
+    visit: &PageRequest,
+    received: Result<ReceivedMessage, SamlError>,
+) -> Result<Response, PageError> {
     let result = match received {
         Ok(received) => {
-            visit.view(Freshness::Linearizable, |view| saml_idp::begin_login(view, &visit.call.realm, &received)).await?
+            visit
+                .view(Freshness::Linearizable, |view| saml_idp::begin_login(view, &visit.call.realm, &received))
+                .await?
         }
         Err(error) => Err(error.into()),
     };
@@ -48,14 +53,18 @@ pub(super) async fn start_idp_initiated(services: Services, call: PageCall) -> R
     let (call, not_found) = (&visit.call, || visit.fail(PageErrorKind::NotFound));
     let id = call.path.first().and_then(|id| ClientId::parse(id).ok()).ok_or_else(not_found)?;
     let relay_state = call.query.get(RELAY_STATE).unwrap_or_default();
-    let result =
-        visit.view(Freshness::Linearizable, |view| saml_idp::begin_idp_initiated_login(view, &call.realm.key, &id, relay_state));
+    let result = visit.view(Freshness::Linearizable, |view| {
+        saml_idp::begin_idp_initiated_login(view, &call.realm.key, &id, relay_state)
+    });
     Ok(page::see_other(&result.await?.ok_or_else(not_found)?))
 }
 
 /// Converts the authorization response to the result for the application; `None` if its code does not belong to this
 /// browser or has been used.
-async fn resolve_outcome(visit: &PageRequest, pending: &PendingSamlRequest) -> Result<Option<Result<AssertionContent, FailureStatus>>, PageError> {
+async fn resolve_outcome(
+    visit: &PageRequest,
+    pending: &PendingSamlRequest,
+) -> Result<Option<Result<AssertionContent, FailureStatus>>, PageError> {
     let query = &visit.call.query;
     let Some(code) = query.get("code") else {
         let needs_interaction =
@@ -73,19 +82,26 @@ async fn resolve_outcome(visit: &PageRequest, pending: &PendingSamlRequest) -> R
 pub(super) async fn send_response(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
     let (state, stale) = (visit.call.query.get("state").unwrap_or_default(), || visit.fail(PageErrorKind::Stale));
-    let lookup =
-        visit.view(Freshness::Local, |view| Ok((PendingSamlRequest::from_state(view, &visit.call.realm.key, state)?, view.now())));
+    let lookup = visit.view(Freshness::Local, |view| {
+        Ok((PendingSamlRequest::from_state(view, &visit.call.realm.key, state)?, view.now()))
+    });
     let (Some(pending), now) = lookup.await? else { return Err(stale()) };
     let identity_provider = load_identity_provider(&visit).await?;
     let outcome = resolve_outcome(&visit, &pending).await?.ok_or_else(stale)?;
     if let Err(status) = outcome {
         tracing::info!(client_id = pending.client, reason = ?status, "responding to a SAML application without an assertion");
     }
-    match identity_provider.build_response(&pending.request, outcome.as_ref().map_err(|status| *status), &generate_message_id(&visit)?, now.seconds()) {
+    match identity_provider.build_response(
+        &pending.request,
+        outcome.as_ref().map_err(|status| *status),
+        &generate_message_id(&visit)?,
+        now.seconds(),
+    ) {
         Ok(response) => {
             let fields = [("SAMLResponse".to_owned(), response), (RELAY_STATE.to_owned(), pending.relay_state)];
             let fields = fields.into_iter().filter(|(_, value)| !value.is_empty()).collect();
-            Ok(DefaultPageRenderer.render_form_post(&visit.call, &FormPostResponse { action: pending.request.consumer, fields }))
+            Ok(DefaultPageRenderer
+                .render_form_post(&visit.call, &FormPostResponse { action: pending.request.consumer, fields }))
         }
         Err(error) => reject(&visit, &error.into()).await,
     }

@@ -5,19 +5,19 @@ use axum::response::Response;
 use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, Read as _, View};
 use woad_connectors::provider::{UpstreamLoginError, UpstreamLoginOutcome};
-use woad_connectors::{SourceRequestContext, SourceConnector, saml_sp};
+use woad_connectors::{SourceConnector, SourceRequestContext, saml_sp};
 use woad_http::page::{PageCall, PageErrorKind, UploadCall};
 use woad_http::{Services, cookie};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity_sources::provider::{UpstreamLoginState, CallbackError};
+use woad_identity_sources::provider::{CallbackError, UpstreamLoginState};
 use woad_identity_sources::saml_sp::response::{self, VerifiedResponse};
-use woad_identity_sources::saml_sp::{ACS_PATH, SamlError, ReceivedMessage, idps};
+use woad_identity_sources::saml_sp::{ACS_PATH, ReceivedMessage, SamlError, idps};
 use woad_identity_sources::{SourceKind, setting};
 use woad_ui::urls;
 
 use super::{SamlMessageError, discovery, reject};
 use crate::error::PageError;
-use crate::login::provider::callback::{self, complete_sign_in, load_login_state, clear_login_state};
+use crate::login::provider::callback::{self, clear_login_state, complete_sign_in, load_login_state};
 use crate::login::provider::failure::ProviderFailureReason;
 use crate::page;
 use crate::page_request::PageRequest;
@@ -42,17 +42,20 @@ async fn verify_response(visit: &PageRequest) -> Result<Result<VerifiedResponse,
     let load = |view: &View<'_>| {
         let remote = SourceConnector::get(&visit.services, view, &realm.key, &source_id)?
             .filter(|one| one.source().is_on(setting::ENABLED));
-        let idp =
-            remote.as_ref().map(|remote| idps::find(view, remote.source(), &received.issuer())).transpose()?;
+        let idp = remote.as_ref().map(|remote| idps::find(view, remote.source(), &received.issuer())).transpose()?;
         Ok((remote.zip(idp.flatten()), view.now().0 / 1000))
     };
     // Read linearizably: a key that was removed from the metadata must not be accepted by a lagging replica.
     let (Some((remote, idp)), now) = visit.view(Freshness::Linearizable, load).await? else {
         return Ok(Err(SamlMessageError::UnknownIssuer));
     };
-    let Some(service_provider) = remote.service_provider(&realm.row) else { return Ok(Err(SamlMessageError::UnknownIssuer)) };
+    let Some(service_provider) = remote.service_provider(&realm.row) else {
+        return Ok(Err(SamlMessageError::UnknownIssuer));
+    };
     let assertion = service_provider.verify_response(&received, &idp, now);
-    Ok(assertion.map(|assertion| VerifiedResponse { assertion, relay_state: received.relay_state }).map_err(SamlMessageError::from))
+    Ok(assertion
+        .map(|assertion| VerifiedResponse { assertion, relay_state: received.relay_state })
+        .map_err(SamlMessageError::from))
 }
 
 /// Handles `POST /saml/SSO`. Nothing is written for a response that no IdP has signed.
@@ -72,22 +75,41 @@ pub(crate) async fn acs_post(services: Services, call: UploadCall) -> Result<Res
     Ok(page::see_other(&urls::build(ACS_PATH, &[(RESPONSE_PARAM, token.reveal())])))
 }
 
-async fn consume_response(visit: &PageRequest, remote: &SourceConnector, login_state: &UpstreamLoginState) -> Result<Response, PageError> {
+async fn consume_response(
+    visit: &PageRequest,
+    remote: &SourceConnector,
+    login_state: &UpstreamLoginState,
+) -> Result<Response, PageError> {
     let (source, realm, query) = (remote.source(), &visit.call.realm, &visit.call.query);
     let Some(token) = query.get(RESPONSE_PARAM).and_then(TokenHash::from_presented) else {
         let status = woad_identity::text::to_single_line(query.get(DECLINED_PARAM).unwrap_or("no response"), 80);
-        return Ok(callback::reject(visit, source, login_state.continuation(""), ProviderFailureReason::Declined, &status));
+        return Ok(callback::reject(
+            visit,
+            source,
+            login_state.continuation(""),
+            ProviderFailureReason::Declined,
+            &status,
+        ));
     };
-    let verified =
-        visit.transact(|tx| response::redeem(tx, &realm.key, token)).await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
-    let outcome =
-        saml_sp::handle_response(&SourceRequestContext::anonymous(&visit.services, &visit.call.context), (remote, &realm.row), login_state, &verified).await;
+    let verified = visit
+        .transact(|tx| response::redeem(tx, &realm.key, token))
+        .await?
+        .ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
+    let outcome = saml_sp::handle_response(
+        &SourceRequestContext::anonymous(&visit.services, &visit.call.context),
+        (remote, &realm.row),
+        login_state,
+        &verified,
+    )
+    .await;
     if matches!(outcome, Err(UpstreamLoginError::InvalidCallback(CallbackError::StateMismatch))) {
         return reject(visit, &SamlMessageError::WrongBrowser, true).await;
     }
-    let should_remember =
-        matches!(outcome, Ok(UpstreamLoginOutcome::Linked(_) | UpstreamLoginOutcome::Unlinked(_))) && source.is_on(setting::FEDERATION);
-    let mut response = complete_sign_in(visit, source, (login_state, login_state.continuation(&verified.relay_state)), outcome).await?;
+    let should_remember = matches!(outcome, Ok(UpstreamLoginOutcome::Linked(_) | UpstreamLoginOutcome::Unlinked(_)))
+        && source.is_on(setting::FEDERATION);
+    let mut response =
+        complete_sign_in(visit, source, (login_state, login_state.continuation(&verified.relay_state)), outcome)
+            .await?;
     let idp_cookie = should_remember.then(|| discovery::remember_idp_cookie(&verified.assertion.issuer)).flatten();
     response.headers_mut().extend(idp_cookie.map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)

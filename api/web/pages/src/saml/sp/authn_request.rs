@@ -11,8 +11,8 @@ use woad_identity_sources::setting;
 use woad_ui::urls;
 
 use crate::error::PageError;
-use crate::login::provider::start::{LINK, start_path};
 use crate::login::provider::failure::ProviderFailureReason;
+use crate::login::provider::start::{LINK, start_path};
 use crate::page;
 use crate::page_request::PageRequest;
 
@@ -38,7 +38,8 @@ pub(crate) async fn build_sign_in_url(
     let (idp, now) = visit.view(Freshness::Local, load).await?;
     let Some((idp, service_provider)) = idp.zip(remote.service_provider(&visit.call.realm.row)) else {
         let parameters = [("continue", continuation), (LINK, query.get(LINK).unwrap_or_default())];
-        let discovery_redirect = page::see_other(&urls::build(&format!("{}/institutes", start_path(source)), &parameters));
+        let discovery_redirect =
+            page::see_other(&urls::build(&format!("{}/institutes", start_path(source)), &parameters));
         return Err(PageError::from_response(if source.is_on(setting::FEDERATION) {
             discovery_redirect
         } else {
@@ -49,9 +50,16 @@ pub(crate) async fn build_sign_in_url(
 }
 
 /// Returns a redirect to the IdP with this entity ID, if an identity source has it.
-pub(crate) fn redirect_to_hinted(visit: &PageRequest, read: &impl Read, entity_id: &str, continuation: &str) -> Result<Option<Response>, AbortError> {
+pub(crate) fn redirect_to_hinted(
+    visit: &PageRequest,
+    read: &impl Read,
+    entity_id: &str,
+    continuation: &str,
+) -> Result<Option<Response>, AbortError> {
     let found = idps::find_in_all_sources(read, &visit.call.realm.key, entity_id)?.into_iter().next();
-    Ok(found.map(|(source, _)| page::see_other(&urls::build(&start_path(&source), &[(IDP, entity_id), ("continue", continuation)]))))
+    Ok(found.map(|(source, _)| {
+        page::see_other(&urls::build(&start_path(&source), &[(IDP, entity_id), ("continue", continuation)]))
+    }))
 }
 
 /// Handles `GET /saml/login` and `GET /saml/discovery`.

@@ -12,17 +12,17 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::{HeaderValue, StatusCode};
 use raft_store_core::{Freshness, View};
 use serde_json::{Value, json};
-use woad_connectors::{SourceRequestContext, SourceConnector};
+use woad_connectors::{SourceConnector, SourceRequestContext};
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
-use woad_identity_sources::saml_sp::{IdpSummary, IdpSearchIndex, idps};
+use woad_identity_sources::saml_sp::{IdpSearchIndex, IdpSummary, idps};
 use woad_identity_sources::setting;
 use woad_ui::urls;
 
 use super::authn_request::IDP;
 use crate::error::PageError;
-use crate::login::provider::start::{LINK, start_path};
 use crate::layout::PageLayout;
+use crate::login::provider::start::{LINK, start_path};
 use crate::page_request::PageRequest;
 use crate::{language, page};
 
@@ -62,8 +62,9 @@ fn remembered_idp(visit: &PageRequest) -> Option<String> {
 
 async fn load_index(visit: &PageRequest) -> Result<(Arc<SourceConnector>, Arc<IdpSearchIndex>), PageError> {
     let remote = visit.view(Freshness::Local, |view| super::find_source(visit, view)).await?;
-    let remote =
-        remote.filter(|entry| entry.source().is_on(setting::ENABLED)).ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
+    let remote = remote
+        .filter(|entry| entry.source().is_on(setting::ENABLED))
+        .ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
     let search = remote
         .idp_index(&SourceRequestContext::anonymous(&visit.services, &visit.call.context))
         .await
@@ -86,7 +87,10 @@ pub(crate) async fn show_discovery(services: Services, call: PageCall) -> Result
     };
     let (shell, last) = visit.view(Freshness::Local, load).await?;
     let to_option = |entry: &IdpSummary| IdpOption {
-        href: urls::build(&start_path(source), &[(IDP, &entry.entity_id), ("continue", continuation), (LINK, param(LINK))]),
+        href: urls::build(
+            &start_path(source),
+            &[(IDP, &entry.entity_id), ("continue", continuation), (LINK, param(LINK))],
+        ),
         name: entry.name(lang.tag()).to_owned(),
         domain: entry.domain.clone(),
     };

@@ -9,15 +9,15 @@ use woad_http::page::{PageCall, UploadCall};
 use woad_http::{Services, cookie};
 use woad_identity::continuation::{self, ContinuationKind};
 use woad_identity::session::LiveSession;
-use woad_identity_sources::saml_sp::{self, LOGOUT_PATH, IdpSummary, ReceivedMessage, idps};
+use woad_identity_sources::saml_sp::{self, IdpSummary, LOGOUT_PATH, ReceivedMessage, idps};
 use woad_identity_sources::{SourceConfig, setting};
 
 use super::{SamlMessageError, reject};
 use crate::error::PageError;
 use crate::login::provider::callback::clear_login_state;
 use crate::page;
-use crate::saml::page::{SIGNED_OUT_URL, generate_message_id, render_external_logout};
 use crate::page_request::PageRequest;
+use crate::saml::page::{SIGNED_OUT_URL, generate_message_id, render_external_logout};
 
 const REQUEST: &str = "SAMLRequest";
 /// How long the user may take at the IdP.
@@ -25,38 +25,55 @@ const MAX_LOGOUT_DURATION: Duration = Duration::from_secs(30 * 60);
 
 /// Returns the page that leads to the IdP of a terminated session, and from there to `next`; `None` if there is no IdP
 /// to notify.
-pub(crate) async fn redirect_to_idp_logout(visit: &PageRequest, session: &LiveSession, next: &str) -> Result<Option<Response>, PageError> {
+pub(crate) async fn redirect_to_idp_logout(
+    visit: &PageRequest,
+    session: &LiveSession,
+    next: &str,
+) -> Result<Option<Response>, PageError> {
     let Some(idp_session) = session.record().institute.as_deref() else { return Ok(None) };
     let (realm, id) = (&visit.call.realm, generate_message_id(visit)?);
-    let wants_logout = |source: &SourceConfig| source.id.as_str() == idp_session.source && source.is_on(setting::SINGLE_LOGOUT);
+    let wants_logout =
+        |source: &SourceConfig| source.id.as_str() == idp_session.source && source.is_on(setting::SINGLE_LOGOUT);
     let load = |view: &View<'_>| {
-        let Some(remote) = SourceConnector::list_enabled(&visit.services, view, &realm.key, wants_logout)?.pop() else { return Ok(None) };
+        let Some(remote) = SourceConnector::list_enabled(&visit.services, view, &realm.key, wants_logout)?.pop() else {
+            return Ok(None);
+        };
         let Some(idp) = idps::find(view, remote.source(), &idp_session.institute)? else { return Ok(None) };
         let cookie_value = continuation::sign(view, &realm.key, ContinuationKind::PostLogoutRedirect, next.as_bytes())?;
         Ok(Some((remote, idp, cookie_value, view.now().0 / 1000)))
     };
     let Some((remote, idp, cookie_value, now)) = visit.view(Freshness::Local, load).await? else { return Ok(None) };
-    let url =
-        remote.service_provider(&realm.row).and_then(|service_provider| saml_sp::logout::build_request_url(&service_provider, &idp, idp_session, &id, now));
+    let url = remote.service_provider(&realm.row).and_then(|service_provider| {
+        saml_sp::logout::build_request_url(&service_provider, &idp, idp_session, &id, now)
+    });
     let Some(url) = url else { return Ok(None) };
     let listed = IdpSummary::from_idp(&idp);
-    let name =
-        if remote.source().is_on(setting::FEDERATION) { listed.name(visit.lang.tag()) } else { remote.source().display_name() };
+    let name = if remote.source().is_on(setting::FEDERATION) {
+        listed.name(visit.lang.tag())
+    } else {
+        remote.source().display_name()
+    };
     render_external_logout(visit, (name, url), &cookie_value).await.map(Some)
 }
 
 /// Executes an IdP's logout request, under the first identity source to which it is addressed. Returns the URL to
 /// redirect the browser to.
-async fn execute_logout_request(visit: &PageRequest, received: &ReceivedMessage) -> Result<Result<String, SamlMessageError>, PageError> {
+async fn execute_logout_request(
+    visit: &PageRequest,
+    received: &ReceivedMessage,
+) -> Result<Result<String, SamlMessageError>, PageError> {
     let realm = &visit.call.realm;
     let load = |view: &View<'_>| {
         let mut candidates = Vec::new();
         for (source, idp) in idps::find_in_all_sources(view, &realm.key, &received.issuer())? {
-            candidates.extend(SourceConnector::get(&visit.services, view, &realm.key, &source.id)?.map(|remote| (remote, idp)));
+            candidates.extend(
+                SourceConnector::get(&visit.services, view, &realm.key, &source.id)?.map(|remote| (remote, idp)),
+            );
         }
         Ok((candidates, view.now().0 / 1000))
     };
-    let ((candidates, now), mut rejection) = (visit.view(Freshness::Linearizable, load).await?, SamlMessageError::UnknownIssuer);
+    let ((candidates, now), mut rejection) =
+        (visit.view(Freshness::Linearizable, load).await?, SamlMessageError::UnknownIssuer);
     for (remote, idp) in &candidates {
         let Some(service_provider) = remote.service_provider(&realm.row) else { continue };
         let request = match service_provider.single_logout(idp).verify_request(received, now) {
@@ -67,16 +84,26 @@ async fn execute_logout_request(visit: &PageRequest, received: &ReceivedMessage)
             }
         };
         let caller = visit.call.caller(None);
-        if !visit.transact(|tx| saml_sp::logout::terminate_sessions(tx, (remote.source(), idp), &request, &caller)).await? {
+        if !visit
+            .transact(|tx| saml_sp::logout::terminate_sessions(tx, (remote.source(), idp), &request, &caller))
+            .await?
+        {
             return Ok(Err(SamlMessageError::Replayed));
         }
-        let url = service_provider.single_logout(idp).build_response_url((&request.id, &received.relay_state), &generate_message_id(visit)?, now);
+        let url = service_provider.single_logout(idp).build_response_url(
+            (&request.id, &received.relay_state),
+            &generate_message_id(visit)?,
+            now,
+        );
         return Ok(Ok(url.unwrap_or_else(|| SIGNED_OUT_URL.to_owned())));
     }
     Ok(Err(rejection))
 }
 
-async fn handle_logout_request(visit: &PageRequest, received: Result<ReceivedMessage, saml_sp::SamlError>) -> Result<Response, PageError> {
+async fn handle_logout_request(
+    visit: &PageRequest,
+    received: Result<ReceivedMessage, saml_sp::SamlError>,
+) -> Result<Response, PageError> {
     let result = match received {
         Ok(received) => execute_logout_request(visit, &received).await?,
         Err(error) => Err(error.into()),
@@ -92,11 +119,17 @@ async fn handle_logout_request(visit: &PageRequest, received: Result<ReceivedMes
 pub(crate) async fn single_logout_get(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
     if visit.call.query.has(REQUEST) {
-        return handle_logout_request(&visit, ReceivedMessage::from_redirect(visit.call.parts.uri.query().unwrap_or_default())).await;
+        return handle_logout_request(
+            &visit,
+            ReceivedMessage::from_redirect(visit.call.parts.uri.query().unwrap_or_default()),
+        )
+        .await;
     }
     let (realm, cookie_value) = (&visit.call.realm.key, visit.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default());
     let next = visit
-        .view(Freshness::Local, |view| continuation::verify(view, realm, ContinuationKind::PostLogoutRedirect, cookie_value, MAX_LOGOUT_DURATION))
+        .view(Freshness::Local, |view| {
+            continuation::verify(view, realm, ContinuationKind::PostLogoutRedirect, cookie_value, MAX_LOGOUT_DURATION)
+        })
         .await?;
     Ok(match next.and_then(|opened| String::from_utf8(opened.payload).ok()) {
         Some(next) => clear_login_state(page::see_other(&next)),
@@ -109,7 +142,13 @@ pub(crate) async fn single_logout_post(services: Services, call: UploadCall) -> 
     let visit = PageRequest::new(services, call.page);
     let form = &visit.call.form;
     match form.get(REQUEST) {
-        Some(request) => handle_logout_request(&visit, ReceivedMessage::from_post(request, form.get("RelayState").unwrap_or_default())).await,
+        Some(request) => {
+            handle_logout_request(
+                &visit,
+                ReceivedMessage::from_post(request, form.get("RelayState").unwrap_or_default()),
+            )
+            .await
+        }
         // The cookie that says where to continue arrives with the redirect.
         None => Ok(page::see_other(LOGOUT_PATH)),
     }

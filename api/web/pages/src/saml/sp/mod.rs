@@ -10,8 +10,8 @@ mod metadata;
 pub(crate) use acs::{acs_get, acs_post};
 pub(crate) use authn_request::indigo_login;
 pub(crate) use authn_request::{build_sign_in_url, redirect_to_hinted};
-pub(crate) use discovery::{show_discovery, list_idps};
-pub(crate) use logout::{redirect_to_idp_logout, single_logout_post, single_logout_get};
+pub(crate) use discovery::{list_idps, show_discovery};
+pub(crate) use logout::{redirect_to_idp_logout, single_logout_get, single_logout_post};
 pub(crate) use metadata::metadata;
 
 use std::sync::Arc;

@@ -7,7 +7,7 @@ use super::record::{are_tables_available, load_registration};
 use super::{MAX_CLIENTS_PER_USER, MAX_OWNERS, owner};
 use crate::access::{self, Caller};
 use crate::client::{self, Client, ClientNotFoundError};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::opaque::OpaqueToken;
 use crate::{TxResult, reject, user};

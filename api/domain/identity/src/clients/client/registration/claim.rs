@@ -15,7 +15,8 @@ const OIDC_AGENT_PREFIX: &str = "oidc-agent:";
 /// still expires when it is no longer used.
 pub(crate) fn claim(tx: &mut Tx<'_>, client: &StoredRecord<Clients>, user: UserId) -> Result<(), AbortError> {
     let (realm, id) = &client.key;
-    if !client.row.client_name.starts_with(OIDC_AGENT_PREFIX) || client.row.trust.is_some() || !are_tables_available(tx) {
+    if !client.row.client_name.starts_with(OIDC_AGENT_PREFIX) || client.row.trust.is_some() || !are_tables_available(tx)
+    {
         return Ok(());
     }
     let registered_itself = load_registration(tx, realm, id)?.is_some_and(|row| row.registered_by.is_empty());

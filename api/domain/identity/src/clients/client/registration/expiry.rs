@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::record::{ClientRegistration, Registrations, RegistrationsByExpiry, are_tables_available};
 use super::{DAY_MS, IDLE_LIFETIME_MS, owner};
-use crate::access::{WriteAccess, Caller};
+use crate::access::{Caller, WriteAccess};
 use crate::client::{self, Client};
 use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
@@ -71,7 +71,11 @@ pub fn list_expired(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, AbortEr
 ///
 /// # Errors
 /// When storage fails.
-pub fn expire(tx: &mut Tx<'_>, clients: &[(RealmId, ClientId)], caller: &Caller) -> Result<TxDecision<usize>, AbortError> {
+pub fn expire(
+    tx: &mut Tx<'_>,
+    clients: &[(RealmId, ClientId)],
+    caller: &Caller,
+) -> Result<TxDecision<usize>, AbortError> {
     let mut deleted: BTreeMap<&RealmId, Vec<&str>> = BTreeMap::new();
     for key in clients {
         let expires_ms = tx.get::<Registrations>(key)?.map_or(0, |stored| stored.row.ends_ms);
@@ -86,13 +90,22 @@ pub fn expire(tx: &mut Tx<'_>, clients: &[(RealmId, ClientId)], caller: &Caller)
     }
     for (realm, clients) in deleted {
         let object = realm.as_str();
-        WriteAccess::from_verified_secret(realm, caller).record_event(tx, "client.expire", object, json!({"clients": clients}))?;
+        WriteAccess::from_verified_secret(realm, caller).record_event(
+            tx,
+            "client.expire",
+            object,
+            json!({"clients": clients}),
+        )?;
     }
     Ok(TxDecision::Commit(count))
 }
 
 /// Removes the owners and the registration record of a client that is being deleted.
-pub(in crate::clients::client) fn delete_registration(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId) -> Result<(), AbortError> {
+pub(in crate::clients::client) fn delete_registration(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: &ClientId,
+) -> Result<(), AbortError> {
     owner::remove_all(tx, realm, id)?;
     tx.delete::<Registrations>(&(realm.clone(), id.clone()))?;
     Ok(())

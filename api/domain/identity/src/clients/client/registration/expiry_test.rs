@@ -2,7 +2,9 @@
 
 use raft_store_core::TxDecision;
 
-use super::tests::{ANNA, BEN, TestClient, register_client, anonymous_caller, setup_with_registrants, session_caller, web_metadata};
+use super::tests::{
+    ANNA, BEN, TestClient, anonymous_caller, register_client, session_caller, setup_with_registrants, web_metadata,
+};
 use super::*;
 use crate::client;
 use crate::ids::{RealmId, UserId};
@@ -42,7 +44,8 @@ impl TestRealm {
 #[test]
 fn an_unused_client_expires_after_a_day_and_a_used_one_is_kept() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
-    let clients: Vec<TestClient> = (0..50).map(|_| register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap()).collect();
+    let clients: Vec<TestClient> =
+        (0..50).map(|_| register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap()).collect();
     assert!(fixture.record_client_use(&clients[7]));
     fixture.advance_seconds(DAY - 1);
     assert_eq!(fixture.expire_clients(), 0);
@@ -76,7 +79,10 @@ fn a_used_client_expires_after_its_last_refresh_token() {
 fn a_client_registered_by_a_user_is_kept_once_used() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Users);
     let anna = session_caller(&fixture, ANNA);
-    let (used, unused) = (register_client(&fixture, &web_metadata(), &anna).unwrap(), register_client(&fixture, &web_metadata(), &anna).unwrap());
+    let (used, unused) = (
+        register_client(&fixture, &web_metadata(), &anna).unwrap(),
+        register_client(&fixture, &web_metadata(), &anna).unwrap(),
+    );
     assert!(fixture.record_client_use(&used));
     fixture.advance_seconds(30 * DAY);
     assert_eq!(fixture.expire_clients(), 0);
@@ -90,7 +96,8 @@ fn a_client_registered_by_a_user_is_kept_once_used() {
 fn clients_of_a_deleted_user_expire_when_unused() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Users);
     let (anna, ben) = (session_caller(&fixture, ANNA), session_caller(&fixture, BEN));
-    let clients: Vec<TestClient> = (0..60).map(|_| register_client(&fixture, &web_metadata(), &anna).unwrap()).collect();
+    let clients: Vec<TestClient> =
+        (0..60).map(|_| register_client(&fixture, &web_metadata(), &anna).unwrap()).collect();
     let shared = ManagementRequest { id: &clients[3].id, token: Some(&clients[3].token) };
     fixture.transact(|tx| redeem(tx, &vo(), shared, &ben)).unwrap();
     for client in &clients {
@@ -110,7 +117,11 @@ fn a_deleted_client_leaves_no_records() {
     let client = register_client(&fixture, &web_metadata(), &session_caller(&fixture, ANNA)).unwrap();
     fixture.transact(|tx| client::delete(tx, &vo(), &client.id, &root())).unwrap();
     let left = fixture.store.with_view(|view| {
-        Ok((list_owners(view, &vo(), &client.id)?, list_owned_clients(view, &vo(), ANNA)?, load_registration(view, &vo(), &client.id)?))
+        Ok((
+            list_owners(view, &vo(), &client.id)?,
+            list_owned_clients(view, &vo(), ANNA)?,
+            load_registration(view, &vo(), &client.id)?,
+        ))
     });
     assert_eq!(left.unwrap(), (vec![], vec![], None));
 }

@@ -8,10 +8,11 @@ use super::record::{ClientRegistration, Registrations};
 use super::register::{RegisteredClient, RegistrationError};
 use super::{DAY_MS, UNUSED_LIFETIME_MS, rate_limit};
 use super::{locked_values, sector};
-use crate::access::{WriteAccess, Caller};
+use crate::access::{Caller, WriteAccess};
 use crate::client::create::create_unchecked;
 use crate::client::{
-    self, AuthMethod, Client, ClientSecret, CreateClientError, InvalidClientError, NewClient, FederationTrust, object, secret,
+    self, AuthMethod, Client, ClientSecret, CreateClientError, FederationTrust, InvalidClientError, NewClient, secret,
+    to_object,
 };
 use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
@@ -23,7 +24,8 @@ use crate::{TxResult, domain, realm_scope, reject};
 const REFRESH_MARGIN_MS: u64 = 2 * 3_600_000;
 /// Minimum time between two resolutions of a chain that expires within that margin.
 const MIN_REFRESH_INTERVAL_MS: u64 = 300_000;
-const CLIENT_ID_TAKEN: InvalidClientError = InvalidClientError { field: "client_id", reason: "another client has this id" };
+const CLIENT_ID_TAKEN: InvalidClientError =
+    InvalidClientError { field: "client_id", reason: "another client has this id" };
 
 /// A relying party whose trust chain was verified.
 #[derive(Clone, Debug)]
@@ -48,7 +50,9 @@ pub fn is_chain_due(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<
     let (Some(StoredRecord { row, .. }), now) = (client::get(read, realm, id)?, read.now().0) else { return Ok(true) };
     Ok(row.trust.filter(|_| row.active).is_some_and(|trust| {
         trust.ends_ms <= now
-            || (!trust.explicit && trust.ends_ms <= now + REFRESH_MARGIN_MS && trust.resolved_ms + MIN_REFRESH_INTERVAL_MS <= now)
+            || (!trust.explicit
+                && trust.ends_ms <= now + REFRESH_MARGIN_MS
+                && trust.resolved_ms + MIN_REFRESH_INTERVAL_MS <= now)
     }))
 }
 
@@ -66,8 +70,10 @@ fn apply_metadata(
         Err(error) => return Ok(Err(error)),
     };
     fields.client_name.get_or_insert_with(|| member.id.to_string());
-    let default_method = if member.request_id.is_some() { AuthMethod::ClientSecretBasic } else { AuthMethod::PrivateKeyJwt };
-    let method = AuthMethod::by_name(fields.token_endpoint_auth_method.get_or_insert_with(|| default_method.name().to_owned()));
+    let default_method =
+        if member.request_id.is_some() { AuthMethod::ClientSecretBasic } else { AuthMethod::PrivateKeyJwt };
+    let method =
+        AuthMethod::by_name(fields.token_endpoint_auth_method.get_or_insert_with(|| default_method.name().to_owned()));
     if member.request_id.is_none() && !method.is_some_and(AuthMethod::needs_keys) {
         return Ok(Err(InvalidClientError { field: "token_endpoint_auth_method", reason: "private_key_jwt" }.into()));
     }
@@ -75,11 +81,18 @@ fn apply_metadata(
         locked_values::keep_all(&row, &mut fields);
         return Ok(fields.apply(&mut row, &realm.row, tx.level())?.map(|()| row).map_err(Into::into));
     }
-    Ok(match create_unchecked(tx, realm, &NewClient { id: member.id.clone(), fields, dynamically_registered: true }, new_secret)? {
-        Ok(created) => Ok(created.client),
-        Err(CreateClientError::Invalid(invalid)) => Err(invalid.into()),
-        Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => Err(CLIENT_ID_TAKEN.into()),
-    })
+    Ok(
+        match create_unchecked(
+            tx,
+            realm,
+            &NewClient { id: member.id.clone(), fields, dynamically_registered: true },
+            new_secret,
+        )? {
+            Ok(created) => Ok(created.client),
+            Err(CreateClientError::Invalid(invalid)) => Err(invalid.into()),
+            Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => Err(CLIENT_ID_TAKEN.into()),
+        },
+    )
 }
 
 /// Registers a member as a client until its chain expires, or renews the registration. Its users' consents and tokens
@@ -112,7 +125,9 @@ pub fn register_member(
     if let Some(request) = &member.request_id
         && !domain::use_once(tx, &realm.key, id.as_str(), request, now.plus_ms(DAY_MS))?
     {
-        return reject(InvalidClientError { field: "iat", reason: "this request was already sent: send a new one" }.into());
+        return reject(
+            InvalidClientError { field: "iat", reason: "this request was already sent: send a new one" }.into(),
+        );
     }
     let is_new = old.is_none();
     let mut row = match apply_metadata(tx, realm, (member, old.as_ref()), new_secret)? {
@@ -126,10 +141,12 @@ pub fn register_member(
     if with_secret {
         secret::set(tx, &realm.key, id, &mut row, new_secret)?;
     }
-    row.trust = Some(Box::new(FederationTrust { anchor: member.anchor.clone(), ends_ms, resolved_ms: now.0, explicit }));
+    row.trust =
+        Some(Box::new(FederationTrust { anchor: member.anchor.clone(), ends_ms, resolved_ms: now.0, explicit }));
     client::put(tx, &realm.key, id, &row)?;
     if is_new {
-        let unused = ClientRegistration { registered_by: Vec::new(), ends_ms: ends_ms.max(now.plus_ms(UNUSED_LIFETIME_MS).0) };
+        let unused =
+            ClientRegistration { registered_by: Vec::new(), ends_ms: ends_ms.max(now.plus_ms(UNUSED_LIFETIME_MS).0) };
         // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<Registrations>((realm.key.clone(), id.clone()), unused)?;
     }

@@ -6,8 +6,8 @@ use subtle::ConstantTimeEq;
 
 use super::record::load_registration;
 use super::register::{NewCredentials, RegisteredClient, RegistrationError};
-use super::{MAX_OWNERS, ClientMetadata, locked_values, owner, provenance, rate_limit, sector};
-use crate::access::{self, WriteAccess, Caller, Permission};
+use super::{ClientMetadata, MAX_OWNERS, locked_values, owner, provenance, rate_limit, sector};
+use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::client::lifecycle::diff_fields;
 use crate::client::{self, Client, ClientObject, Clients, InvalidClientError, secret};
 use crate::ids::{ClientId, RealmId};
@@ -40,12 +40,18 @@ fn matches_hash(hash: &[u8], token: &str) -> bool {
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_registration_token(read: &impl Read, realm: &RealmId, id: &ClientId, token: &str) -> Result<bool, AbortError> {
+pub fn is_registration_token(
+    read: &impl Read,
+    realm: &RealmId,
+    id: &ClientId,
+    token: &str,
+) -> Result<bool, AbortError> {
     Ok(client::get(read, realm, id)?.is_some_and(|client| accepts_token(&client.row, token)))
 }
 
 fn accepts_token(client: &Client, token: &str) -> bool {
-    matches_hash(&client.registration_access_token_hash, token) || matches_hash(&client.previous_registration_token_hash, token)
+    matches_hash(&client.registration_access_token_hash, token)
+        || matches_hash(&client.previous_registration_token_hash, token)
 }
 
 /// Loads the client if the caller may manage it.
@@ -72,7 +78,13 @@ pub fn load_authorized(
             };
             match authorized {
                 Ok(_) => stored.ok_or(RegistrationError::NotOwner),
-                Err(abort) if !owns && matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => {
+                Err(abort)
+                    if !owns
+                        && matches!(
+                            abort.denial(),
+                            Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)
+                        ) =>
+                {
                     Err(RegistrationError::NotOwner)
                 }
                 Err(abort) => return Err(abort),
@@ -84,7 +96,8 @@ pub fn load_authorized(
 
 /// Whether two clients have the same redirect URIs, scopes and grant types.
 fn has_same_access(first: &Client, second: &Client) -> bool {
-    (&first.redirect_uris, &first.scope, &first.grant_types) == (&second.redirect_uris, &second.scope, &second.grant_types)
+    (&first.redirect_uris, &first.scope, &first.grant_types)
+        == (&second.redirect_uris, &second.scope, &second.grant_types)
 }
 
 /// Returns the client's record with this metadata applied, and the scopes that were rejected.
@@ -170,7 +183,12 @@ pub fn replace(
     client::put(tx, &realm.key, request.id, &client)?;
     let changes = diff_fields(request.id, &stored.row, &client)?;
     let acting_caller = audit_actor(request, caller);
-    WriteAccess::from_verified_secret(&realm.key, &acting_caller).record_event(tx, "client.update", request.id.as_str(), changes)?;
+    WriteAccess::from_verified_secret(&realm.key, &acting_caller).record_event(
+        tx,
+        "client.update",
+        request.id.as_str(),
+        changes,
+    )?;
     let client = client::to_object(request.id, &client)?;
     Ok(TxDecision::Commit(Ok(RegisteredClient { client, with_secret, rejected_scopes })))
 }
@@ -194,7 +212,12 @@ pub fn remove(
     access::authorize_dependant_deletion(tx, realm, caller, request.id)?;
     let acting_caller = audit_actor(request, caller);
     client::delete_unchecked(tx, realm, request.id, &acting_caller)?;
-    WriteAccess::from_verified_secret(realm, &acting_caller).record_event(tx, "client.delete", request.id.as_str(), Value::Null)?;
+    WriteAccess::from_verified_secret(realm, &acting_caller).record_event(
+        tx,
+        "client.delete",
+        request.id.as_str(),
+        Value::Null,
+    )?;
     Ok(TxDecision::Commit(Ok(())))
 }
 

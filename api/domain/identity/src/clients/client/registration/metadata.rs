@@ -85,10 +85,11 @@ impl ClientMetadata {
         if let Err(error) = self.validate() {
             return Ok(Err(error));
         }
-        let ScopeSelection { granted, rejected } = match scopes::select(realm, known, row, non_empty(self.scope.as_ref()))? {
-            Ok(chosen) => chosen,
-            Err(invalid) => return Ok(Err(invalid.into())),
-        };
+        let ScopeSelection { granted, rejected } =
+            match scopes::select(realm, known, row, non_empty(self.scope.as_ref()))? {
+                Ok(chosen) => chosen,
+                Err(invalid) => return Ok(Err(invalid.into())),
+            };
         let (grants, responses) = match self.select_grant_types(row, by_user, &granted).and_then(|grants| {
             let responses = self.select_response_types(&grants)?;
             Ok((grants, responses))
@@ -104,7 +105,8 @@ impl ClientMetadata {
         let list = |list: &Option<Vec<String>>| Some(list.clone().unwrap_or_default());
         // A client can only switch these on: an operator may have required them, and a stolen registration access token
         // must not undo that. Nodes of 0.2 ignore them, and so do all nodes until the upgrade is finalised.
-        let switch = |requested: Option<bool>| requested.filter(|requested| *requested && level >= ClusterLevel::RELEASE_0_3);
+        let switch =
+            |requested: Option<bool>| requested.filter(|requested| *requested && level >= ClusterLevel::RELEASE_0_3);
         let names = |grants: &[GrantType]| grants.iter().map(|grant| grant.name().to_owned()).collect();
         let jwks = self.inline_jwks().filter(|_| non_empty(self.jwk.as_ref()).is_none()).map(Value::to_string);
         let patch = ClientPatch {
@@ -143,7 +145,8 @@ impl ClientMetadata {
     /// Returns the userinfo signing algorithm, or an empty string for plain JSON. Until the upgrade to this release is
     /// finalised, nodes ignore it, as those of the previous release do.
     fn userinfo_alg(&self, level: ClusterLevel) -> &str {
-        let requested = non_empty(self.userinfo_signed_response_alg.as_ref()).filter(|_| level >= SIGNED_USERINFO_SINCE);
+        let requested =
+            non_empty(self.userinfo_signed_response_alg.as_ref()).filter(|_| level >= SIGNED_USERINFO_SINCE);
         requested.filter(|alg| *alg != UNSIGNED).unwrap_or_default()
     }
 
@@ -211,7 +214,12 @@ impl ClientMetadata {
         Ok(())
     }
 
-    fn select_grant_types(&self, row: &Client, by_user: bool, scopes: &ScopeList) -> Result<Vec<GrantType>, RegistrationError> {
+    fn select_grant_types(
+        &self,
+        row: &Client,
+        by_user: bool,
+        scopes: &ScopeList,
+    ) -> Result<Vec<GrantType>, RegistrationError> {
         let mut grants = Vec::new();
         for name in self.grant_types.iter().flatten() {
             let Some(grant) = GrantType::by_name(name) else { return invalid("grant_types", "unknown value") };

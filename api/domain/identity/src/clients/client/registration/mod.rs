@@ -10,8 +10,8 @@
 
 mod assign;
 mod claim;
-mod federated;
 mod expiry;
+mod federated;
 mod locked_values;
 mod manage;
 mod metadata;
@@ -34,8 +34,8 @@ mod privileged_test;
 mod tests;
 
 pub use assign::{OwnerError, add_owner, remove_owner, set_token};
+pub use expiry::{expire, list_expired, record_use, should_record_use};
 pub use federated::{FederationMember, is_chain_due, register_member};
-pub use expiry::{list_expired, expire, record_use, should_record_use};
 pub use manage::{ManagementRequest, is_registration_token, load_authorized, redeem, remove, replace};
 pub use metadata::ClientMetadata;
 pub use owner::{MAX_CLIENTS_PER_USER, MAX_OWNERS};

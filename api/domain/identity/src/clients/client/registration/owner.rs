@@ -4,7 +4,8 @@ use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Tx};
 
 use super::IDLE_LIFETIME_MS;
 use super::record::{
-    ClientOwner, ClientOwners, ClientsOfOwner, OwnersOfClient, ClientRegistration, Registrations, are_tables_available, load_registration,
+    ClientOwner, ClientOwners, ClientRegistration, ClientsOfOwner, OwnersOfClient, Registrations, are_tables_available,
+    load_registration,
 };
 use crate::client::Clients;
 use crate::ids::{ClientId, RealmId, UserId};
@@ -24,7 +25,11 @@ pub(crate) fn list_owners(read: &impl Read, realm: &RealmId, client: &ClientId) 
 
 /// Returns the owners on whose behalf a client may get tokens for itself: all except those who became owners only by
 /// consenting.
-pub(crate) fn list_accountable_owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, AbortError> {
+pub(crate) fn list_accountable_owners(
+    read: &impl Read,
+    realm: &RealmId,
+    client: &ClientId,
+) -> Result<Vec<UserId>, AbortError> {
     if !are_tables_available(read) {
         return Ok(Vec::new());
     }
@@ -84,7 +89,12 @@ pub(super) fn set_registrant(tx: &mut Tx<'_>, client: &StoredRecord<Clients>, us
 
 /// Removes an owner from a client. A user-registered client with no remaining owner expires when it is no longer used;
 /// otherwise another owner becomes responsible for it.
-pub(crate) fn release_ownership(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), AbortError> {
+pub(crate) fn release_ownership(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    client: &ClientId,
+    user: UserId,
+) -> Result<(), AbortError> {
     // With the registration access token, the former owner could replace the credentials and use the other owners'
     // permissions.
     if let Some(StoredRecord { key, mut row, .. }) = tx.get::<Clients>(&(realm.clone(), client.clone()))?
@@ -111,7 +121,12 @@ pub(crate) fn release_ownership(tx: &mut Tx<'_>, realm: &RealmId, client: &Clien
 }
 
 /// Removes a user who is being deleted from at most `limit` clients, and returns their number.
-pub(crate) fn purge_ownerships(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
+pub(crate) fn purge_ownerships(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    user: UserId,
+    limit: usize,
+) -> Result<usize, AbortError> {
     let all = list_owned_clients(tx, realm, user)?;
     for client in all.iter().take(limit) {
         release_ownership(tx, realm, client, user)?;

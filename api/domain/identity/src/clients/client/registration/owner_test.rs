@@ -3,7 +3,9 @@
 
 use serde_json::{Value, json};
 
-use super::tests::{ANNA, BEN, register_client, update_client, anonymous_caller, setup_with_registrants, session_caller, web_metadata};
+use super::tests::{
+    ANNA, BEN, anonymous_caller, register_client, session_caller, setup_with_registrants, update_client, web_metadata,
+};
 use super::*;
 use crate::client::{self, ClientObject, ClientPatch, ClientSecret, RevocationScope};
 use crate::ids::{ClientId, UserId};
@@ -44,7 +46,8 @@ impl OwnedClientFixture {
 
     fn new(base: TokenFixture, id: ClientId) -> Self {
         let secret = ClientSecret::from_random(&[1; 64]);
-        base.transact(|tx| client::rotate_secret(tx, &vo(), &id, &secret, RevocationScope::SecretOnly, &root())).unwrap();
+        base.transact(|tx| client::rotate_secret(tx, &vo(), &id, &secret, RevocationScope::SecretOnly, &root()))
+            .unwrap();
         Self { base, id }
     }
 
@@ -85,7 +88,9 @@ impl OwnedClientFixture {
     }
 
     fn deny_storage_to(&self, user: UserId) {
-        self.base.add_policy(PolicyRule::Deny, MatchingPolicy::Path, UserSelector::Account(user), Some(&["storage.read:/"])).unwrap();
+        self.base
+            .add_policy(PolicyRule::Deny, MatchingPolicy::Path, UserSelector::Account(user), Some(&["storage.read:/"]))
+            .unwrap();
     }
 
     /// The scopes of a new token for the client itself; `None` if it gets no token.
@@ -176,7 +181,8 @@ fn an_owners_update_keeps_what_an_administrator_set() {
     });
     let registered = OwnedClientFixture::registered(&json!({}));
     registered.administer(settings.clone());
-    let created = OwnedClientFixture::created_by_administrator("openid", serde_json::from_value(settings.clone()).unwrap());
+    let created =
+        OwnedClientFixture::created_by_administrator("openid", serde_json::from_value(settings.clone()).unwrap());
     for client in [&registered, &created] {
         let updated = json!(client.update(&json!({"client_description": "New"})).unwrap());
         assert_eq!(updated["client_description"], "New");
@@ -227,10 +233,13 @@ fn pairwise_subjects_reach_a_client_only_through_the_host_of_its_sector() {
 #[test]
 fn the_registration_token_does_not_help_an_owner_who_is_blocked_or_removed() {
     let base = OwnedClientFixture::setup();
-    let registered = register_client(&base, &web_with(&service_metadata(DATA_SCOPE)), &session_caller(&base, ANNA)).unwrap();
+    let registered =
+        register_client(&base, &web_with(&service_metadata(DATA_SCOPE)), &session_caller(&base, ANNA)).unwrap();
     let client = OwnedClientFixture::new(base, registered.id);
-    let update =
-        |scope| update_client(&client.base, &client.id, Some(&registered.token), &service_metadata(scope), &anonymous_caller()).map(drop);
+    let update = |scope| {
+        update_client(&client.base, &client.id, Some(&registered.token), &service_metadata(scope), &anonymous_caller())
+            .map(drop)
+    };
     client.administer(json!({"scope": "storage.read:/data compute.read"}));
     let earlier = client.base.issue_token(client.id.as_str());
     set_active(&client.base, ANNA, false);
@@ -273,7 +282,10 @@ fn a_registration_access_token_cannot_take_over_a_privileged_client() {
         assert_eq!(is_privileged, Ok(true));
         let ben = session_caller(base, BEN);
         assert_eq!(base.transact(|tx| redeem(tx, &vo(), by_token, &ben)), Err(RegistrationError::Privileged));
-        assert_eq!(base.transact(|tx| remove(tx, &vo(), by_token, &anonymous_caller())), Err(RegistrationError::Privileged));
+        assert_eq!(
+            base.transact(|tx| remove(tx, &vo(), by_token, &anonymous_caller())),
+            Err(RegistrationError::Privileged)
+        );
         let anna = session_caller(base, ANNA);
         assert_eq!(base.transact(|tx| remove(tx, &vo(), ManagementRequest { token: None, ..by_token }, &anna)), Ok(()));
     }
@@ -298,7 +310,13 @@ fn a_registration_access_token_cannot_remove_the_scope_that_makes_its_client_pri
     let client = OwnedClientFixture::new(base, registered.id);
     client.administer(json!({"scope": "openid profile iam:admin.write"}));
     let set_scope = |scope| {
-        update_client(&client.base, &client.id, Some(&registered.token), &web_with(&json!({"scope": scope})), &anonymous_caller())
+        update_client(
+            &client.base,
+            &client.id,
+            Some(&registered.token),
+            &web_with(&json!({"scope": scope})),
+            &anonymous_caller(),
+        )
     };
     assert!(matches!(set_scope("openid"), Err(RegistrationError::Invalid(invalid)) if invalid.field == "scope"));
     assert!(set_scope("openid iam:admin.write").is_ok());

@@ -37,10 +37,14 @@ fn update_client(fixture: &TokenFixture, name: &str, overrides: &Value, caller: 
     let mut metadata = json!({"client_name": "Mine", "grant_types": ["client_credentials"]});
     metadata.as_object_mut().unwrap().extend(overrides.as_object().unwrap().clone());
     let metadata: ClientMetadata = serde_json::from_value(metadata).unwrap();
-    let credentials = NewCredentials { secret: ClientSecret::from_random(&[7; 64]), token: OpaqueToken::from_random(&[8; 32]) };
+    let credentials =
+        NewCredentials { secret: ClientSecret::from_random(&[7; 64]), token: OpaqueToken::from_random(&[8; 32]) };
     let (realm, id) = (fixture.realm(), id(name));
     let request = ManagementRequest { id: &id, token: None };
-    fixture.store.run(|tx| replace(tx, &realm, request, &metadata, &credentials, caller)).map(|result| drop(result.unwrap()))
+    fixture
+        .store
+        .run(|tx| replace(tx, &realm, request, &metadata, &credentials, caller))
+        .map(|result| drop(result.unwrap()))
 }
 
 /// The client's authorization codes go to the party that controls the redirect URI.
@@ -71,9 +75,16 @@ fn an_owners_token_cannot_take_over_a_privileged_client() {
         for takes_over in [&by_key, &json!({"token_endpoint_auth_method": "client_secret_jwt"})] {
             let fixture = setup();
             let (application, alice) = (application_caller(&fixture), session_caller(&fixture, uid(1)));
-            let expected =
-                if name == "jobs" { Ok(()) } else { Err(StoreError::Denied(PermissionDenial::MissingPermission("iam:admin.write"))) };
-            assert_eq!(update_client(&fixture, name, &json!({"client_description": "New"}), &application), Ok(()), "{name}");
+            let expected = if name == "jobs" {
+                Ok(())
+            } else {
+                Err(StoreError::Denied(PermissionDenial::MissingPermission("iam:admin.write")))
+            };
+            assert_eq!(
+                update_client(&fixture, name, &json!({"client_description": "New"}), &application),
+                Ok(()),
+                "{name}"
+            );
             assert_eq!(update_client(&fixture, name, takes_over, &application), expected, "{name}: {takes_over}");
             assert_eq!(update_client(&fixture, name, takes_over, &alice), Ok(()), "{name}: in a browser");
         }

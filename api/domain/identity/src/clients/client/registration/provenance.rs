@@ -65,7 +65,8 @@ fn remaining_owner_scopes(realm: &Realm, old: &Client, new: &Client) -> Result<S
     let ((chosen, exempt), held) = (old.scopes_by_origin()?, new.scopes()?);
     let removed: ScopeList = chosen.iter().filter(|scope| !held.has(scope.as_str())).cloned().collect();
     let removed = HeldScopes::new(&removed, &realm.path_scopes);
-    let remaining =
-        held.iter().filter(|scope| chosen.has(scope.as_str()) || (removed.allows(scope) && !exempt.has(scope.as_str())));
+    let remaining = held
+        .iter()
+        .filter(|scope| chosen.has(scope.as_str()) || (removed.allows(scope) && !exempt.has(scope.as_str())));
     Ok(remaining.cloned().collect())
 }

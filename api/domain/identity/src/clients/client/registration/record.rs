@@ -1,6 +1,8 @@
 //! The stored records of registrations: who owns a client, who registered it, and when it expires.
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
+use raft_store_core::{
+    AbortError, ClusterLevel, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp,
+};
 
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::tables;

@@ -5,13 +5,17 @@ use serde_json::json;
 
 use super::metadata::ClientMetadata;
 use super::record::{ClientRegistration, Registrations};
-use super::{IDLE_LIFETIME_MS, MAX_CLIENTS_PER_USER, MAX_OWNERS, UNUSED_LIFETIME_MS, owner, provenance, rate_limit, sector};
-use crate::access::{self, WriteAccess, Caller, Permission};
+use super::{
+    IDLE_LIFETIME_MS, MAX_CLIENTS_PER_USER, MAX_OWNERS, UNUSED_LIFETIME_MS, owner, provenance, rate_limit, sector,
+};
+use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::client::create::create_unchecked;
-use crate::client::{Client, ClientObject, ClientSecret, CreateClientError, CreatedClient, InvalidClientError, NewClient, object};
+use crate::client::{
+    Client, ClientObject, ClientSecret, CreateClientError, CreatedClient, InvalidClientError, NewClient, to_object,
+};
 use crate::ids::{ClientId, UserId};
 use crate::opaque::OpaqueToken;
-use crate::realm::{Realms, ClientRegistrationPolicy};
+use crate::realm::{ClientRegistrationPolicy, Realms};
 use crate::scope::ScopeList;
 use crate::{TxResult, realm_scope, reject};
 
@@ -22,9 +26,7 @@ pub enum RegistrationError {
     #[error("client registration is disabled: ask an operator to create a client")]
     Closed,
     /// The realm allows only signed-in users to register clients, and the caller is not one.
-    #[error(
-        "only signed-in users can register clients here: send an access token with the scope iam:self.write"
-    )]
+    #[error("only signed-in users can register clients here: send an access token with the scope iam:self.write")]
     LoginRequired,
     /// The user already owns [`MAX_CLIENTS_PER_USER`] clients.
     #[error("you have {MAX_CLIENTS_PER_USER} clients, which is the limit: delete some of them first")]
@@ -148,9 +150,13 @@ fn authorize_registrant(
     if registrants == ClientRegistrationPolicy::Nobody {
         return Ok(Err(RegistrationError::Closed));
     }
-    let user_id = caller.user_id().map(|user_id| access::authorize(tx, &realm.key, caller, Permission::OwnClients).map(|_| user_id));
+    let user_id = caller
+        .user_id()
+        .map(|user_id| access::authorize(tx, &realm.key, caller, Permission::OwnClients).map(|_| user_id));
     match user_id {
-        Some(Ok(user_id)) if owner::is_at_client_limit(tx, &realm.key, user_id)? => Ok(Err(RegistrationError::TooManyClients)),
+        Some(Ok(user_id)) if owner::is_at_client_limit(tx, &realm.key, user_id)? => {
+            Ok(Err(RegistrationError::TooManyClients))
+        }
         Some(Ok(user_id)) => Ok(Ok(Some(user_id))),
         // A token issued for another purpose is treated as anonymous, which is harmless where anyone may register.
         Some(Err(abort)) if registrants == ClientRegistrationPolicy::Users || abort.denial().is_none() => Err(abort),

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::manage::{ManagementRequest, load_authorized};
 use super::register::RegistrationError;
-use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::client::{self, ClientObject, ClientSecret, InvalidClientError, secret};
 use crate::ids::{ClientId, RealmId};
 use crate::{TxResult, reject};
@@ -36,6 +36,11 @@ pub fn renew_secret(
     let mut row = stored.row;
     secret::set(tx, realm, id, &mut row, secret)?;
     client::put(tx, realm, id, &row)?;
-    WriteAccess::from_verified_secret(realm, caller).record_event(tx, "client.rotate_secret", id.as_str(), json!({"tokens_ended": false}))?;
+    WriteAccess::from_verified_secret(realm, caller).record_event(
+        tx,
+        "client.rotate_secret",
+        id.as_str(),
+        json!({"tokens_ended": false}),
+    )?;
     Ok(TxDecision::Commit(Ok(client::to_object(id, &row)?)))
 }

@@ -6,7 +6,7 @@ use crate::client::patch::parse_scope_list;
 use crate::client::{Client, InvalidClientError, locks};
 use crate::realm::Realm;
 use crate::realm_scope::KnownScope;
-use crate::scope::system::{ScopePrivilege, SYSTEM_SCOPES};
+use crate::scope::system::{SYSTEM_SCOPES, ScopePrivilege};
 use crate::scope::{HeldScopes, Scope, ScopeList, canonicalise};
 
 /// The scope for groups in the WLCG profile. Like `profile`, it only describes the user.
@@ -23,7 +23,9 @@ pub(super) struct ScopeSelection {
 /// realm or a user's account, or if INDIGO IAM restricts it to administrators.
 pub(crate) fn is_offerable(scope: &Scope) -> bool {
     let restricted = SYSTEM_SCOPES.iter().any(|system| system.restricted && system.value == scope.as_str());
-    !restricted && ScopePrivilege::from_scope(scope.as_str()) == ScopePrivilege::None && canonicalise(scope, &[]).is_ok()
+    !restricted
+        && ScopePrivilege::from_scope(scope.as_str()) == ScopePrivilege::None
+        && canonicalise(scope, &[]).is_ok()
 }
 
 /// Returns all scopes that a self-registering client may have.
@@ -50,14 +52,18 @@ pub(super) fn select(
     requested: Option<&str>,
 ) -> Result<Result<ScopeSelection, InvalidClientError>, AbortError> {
     let held = client.scopes()?;
-    let offered = if locks::is_locked(client, locks::SCOPE) { ScopeList::default() } else { list_offered(realm, known)? };
+    let offered =
+        if locks::is_locked(client, locks::SCOPE) { ScopeList::default() } else { list_offered(realm, known)? };
     let possible: ScopeList = offered.iter().chain(&held).cloned().collect();
     let requested = match requested.map(|requested| parse_scope_list(requested, &realm.path_scopes)).transpose() {
         Ok(requested) => requested.filter(|requested| !requested.is_empty()),
         Err(invalid) => return Ok(Err(invalid)),
     };
     let Some(requested) = requested else {
-        return Ok(Ok(ScopeSelection { granted: if held.is_empty() { possible } else { held }, rejected: ScopeList::default() }));
+        return Ok(Ok(ScopeSelection {
+            granted: if held.is_empty() { possible } else { held },
+            rejected: ScopeList::default(),
+        }));
     };
     let possible = HeldScopes::new(&possible, &realm.path_scopes);
     let (mut granted, rejected): (Vec<Scope>, Vec<Scope>) =

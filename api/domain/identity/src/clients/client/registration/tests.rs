@@ -65,11 +65,18 @@ pub(super) struct TestClient {
     pub(super) registered: RegisteredClient,
 }
 
-pub(super) fn register_client(fixture: &TestRealm, metadata: &Value, caller: &Caller) -> Result<TestClient, RegistrationError> {
+pub(super) fn register_client(
+    fixture: &TestRealm,
+    metadata: &Value,
+    caller: &Caller,
+) -> Result<TestClient, RegistrationError> {
     let metadata: ClientMetadata = serde_json::from_value(metadata.clone()).unwrap();
     let number = fixture.revision().0;
-    let (id, credentials, realm) =
-        (ClientId::from_random([number.to_be_bytes(); 2].concat().try_into().unwrap()), new_credentials(number), fixture.realm());
+    let (id, credentials, realm) = (
+        ClientId::from_random([number.to_be_bytes(); 2].concat().try_into().unwrap()),
+        new_credentials(number),
+        fixture.realm(),
+    );
     let registered = fixture.transact(|tx| register(tx, &realm, &id, &metadata, &credentials, caller))?;
     Ok(TestClient { id, token: credentials.token.reveal().to_owned(), registered })
 }
@@ -82,12 +89,18 @@ pub(super) fn update_client(
     caller: &Caller,
 ) -> Result<TestClient, RegistrationError> {
     let metadata: ClientMetadata = serde_json::from_value(changes.clone()).unwrap();
-    let (credentials, realm, request) = (new_credentials(fixture.revision().0), fixture.realm(), ManagementRequest { id, token });
+    let (credentials, realm, request) =
+        (new_credentials(fixture.revision().0), fixture.realm(), ManagementRequest { id, token });
     let registered = fixture.transact(|tx| replace(tx, &realm, request, &metadata, &credentials, caller))?;
     Ok(TestClient { id: id.clone(), token: credentials.token.reveal().to_owned(), registered })
 }
 
-fn try_read(fixture: &TestRealm, client: &TestClient, token: Option<&str>, caller: &Caller) -> Result<(), RegistrationError> {
+fn try_read(
+    fixture: &TestRealm,
+    client: &TestClient,
+    token: Option<&str>,
+    caller: &Caller,
+) -> Result<(), RegistrationError> {
     let request = ManagementRequest { id: &client.id, token };
     fixture.store.with_view(|view| load_authorized(view, &vo(), request, caller)).unwrap().map(drop)
 }
@@ -105,7 +118,9 @@ fn the_realm_setting_decides_who_may_register() {
     ] {
         let fixture = setup_with_registrants(actor);
         let before = fixture.revision();
-        let by = |caller: &Caller| register_client(&fixture, &web_metadata(), caller).map(|client| client_owners(&fixture, &client));
+        let by = |caller: &Caller| {
+            register_client(&fixture, &web_metadata(), caller).map(|client| client_owners(&fixture, &client))
+        };
         assert_eq!(by(&anonymous_caller()), anonymous_outcome, "{actor:?}");
         assert!(anonymous_outcome.is_ok() || fixture.revision() == before, "a refusal writes nothing");
         assert_eq!(by(&session_caller(&fixture, ANNA)), anna_outcome, "{actor:?}");
@@ -165,7 +180,10 @@ fn the_client_credentials_grant_needs_a_responsible_user() {
         assert_eq!(grants(requested, scope, &anonymous_caller()).unwrap(), granted);
     }
     let robot = json!(["client_credentials"]);
-    assert_eq!(grants(robot.clone(), "openid", &anonymous_caller()), Err(RegistrationError::GrantNotAllowed("client_credentials")));
+    assert_eq!(
+        grants(robot.clone(), "openid", &anonymous_caller()),
+        Err(RegistrationError::GrantNotAllowed("client_credentials"))
+    );
     assert_eq!(grants(robot, "openid", &anna).unwrap(), ["client_credentials"]);
     for never in ["password", "implicit", "urn:ietf:params:oauth:grant-type:token-exchange"] {
         assert_eq!(grants(json!([never]), "openid", &anna), Err(RegistrationError::GrantNotAllowed(never)));
@@ -175,16 +193,26 @@ fn the_client_credentials_grant_needs_a_responsible_user() {
 #[test]
 fn a_registration_token_manages_only_its_own_client() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
-    let (first, other) = (register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap(), register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap());
+    let (first, other) = (
+        register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap(),
+        register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap(),
+    );
     assert_eq!(try_read(&fixture, &first, Some(&first.token), &anonymous_caller()), Ok(()));
     for wrong in [other.token.as_str(), "", "x", &first.token[1..], &"A".repeat(43)] {
-        assert_eq!(try_read(&fixture, &first, Some(wrong), &anonymous_caller()), Err(RegistrationError::InvalidToken), "{wrong}");
+        assert_eq!(
+            try_read(&fixture, &first, Some(wrong), &anonymous_caller()),
+            Err(RegistrationError::InvalidToken),
+            "{wrong}"
+        );
     }
     assert_eq!(try_read(&fixture, &first, None, &anonymous_caller()), Err(RegistrationError::LoginRequired));
     assert!(!fixture.state_contains(first.token.as_bytes()), "only its hash is kept");
     let request = ManagementRequest { id: &first.id, token: Some(&first.token) };
     fixture.transact(|tx| remove(tx, &vo(), request, &anonymous_caller())).unwrap();
-    assert_eq!(try_read(&fixture, &first, Some(&first.token), &anonymous_caller()), Err(RegistrationError::InvalidToken));
+    assert_eq!(
+        try_read(&fixture, &first, Some(&first.token), &anonymous_caller()),
+        Err(RegistrationError::InvalidToken)
+    );
     assert_eq!(fixture.events().last().unwrap()["actor"], json!({"kind": "client", "id": first.id.as_str()}));
 }
 
@@ -193,7 +221,10 @@ fn a_registration_token_manages_only_its_own_client() {
 fn a_replaced_registration_token_works_until_the_next_is_used() {
     let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
     let client = register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap();
-    let change = |token: &str| update_client(&fixture, &client.id, Some(token), &web_metadata(), &anonymous_caller()).map(|changed| changed.token);
+    let change = |token: &str| {
+        update_client(&fixture, &client.id, Some(token), &web_metadata(), &anonymous_caller())
+            .map(|changed| changed.token)
+    };
     let lost = change(&client.token).unwrap();
     let second = change(&client.token).unwrap();
     assert_eq!(change(&lost), Err(RegistrationError::InvalidToken));
@@ -222,8 +253,9 @@ fn an_update_replaces_metadata_and_keeps_what_operators_granted() {
     changed["client_id"] = json!(client.id.as_str());
     changed["scope"] = json!("openid storage.modify:/a iam:admin.read");
     changed["grant_types"] = json!(grants);
-    let changed =
-        super::tests::update_client(&fixture, &client.id, Some(&client.token), &changed, &anonymous_caller()).unwrap().registered;
+    let changed = super::tests::update_client(&fixture, &client.id, Some(&client.token), &changed, &anonymous_caller())
+        .unwrap()
+        .registered;
     let object = &changed.client;
     assert_eq!((object.client_description.as_str(), object.contacts.len()), ("", 0));
     assert_eq!(
@@ -245,7 +277,10 @@ fn owners_and_administrators_manage_a_client_without_its_token() {
     assert_eq!(try_read(&fixture, &client, None, &anna), Ok(()));
     assert_eq!(try_read(&fixture, &client, None, &ben), Err(RegistrationError::NotOwner));
     assert_eq!(try_read(&fixture, &client, None, &root()), Ok(()));
-    let nothing = TestClient { id: ClientId::parse("nothing").unwrap(), ..register_client(&fixture, &web_metadata(), &anna).unwrap() };
+    let nothing = TestClient {
+        id: ClientId::parse("nothing").unwrap(),
+        ..register_client(&fixture, &web_metadata(), &anna).unwrap()
+    };
     assert_eq!(
         try_read(&fixture, &nothing, None, &ben),
         Err(RegistrationError::NotOwner),
@@ -264,7 +299,10 @@ fn owners_and_administrators_manage_a_client_without_its_token() {
 
     fixture.disable_client(client.id.as_str());
     assert_eq!(try_read(&fixture, &client, None, &anna), Err(RegistrationError::Suspended));
-    assert_eq!(try_read(&fixture, &client, Some(&client.token), &anonymous_caller()), Err(RegistrationError::Suspended));
+    assert_eq!(
+        try_read(&fixture, &client, Some(&client.token), &anonymous_caller()),
+        Err(RegistrationError::Suspended)
+    );
 }
 
 #[test]
@@ -285,9 +323,15 @@ fn an_ip_address_can_register_five_hundred_clients_an_hour() {
     for _ in 0..REGISTRATIONS_PER_HOUR {
         register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap();
     }
-    assert_eq!(register_client(&fixture, &web_metadata(), &anonymous_caller()).err(), Some(RegistrationError::RateLimited { seconds: 8 }));
+    assert_eq!(
+        register_client(&fixture, &web_metadata(), &anonymous_caller()).err(),
+        Some(RegistrationError::RateLimited { seconds: 8 })
+    );
     assert!(register_client(&fixture, &web_metadata(), &anonymous_from("192.0.2.2")).is_ok(), "another address");
-    assert!(register_client(&fixture, &web_metadata(), &session_caller(&fixture, ANNA)).is_ok(), "somebody who is signed in");
+    assert!(
+        register_client(&fixture, &web_metadata(), &session_caller(&fixture, ANNA)).is_ok(),
+        "somebody who is signed in"
+    );
     fixture.advance_seconds(8);
     assert!(register_client(&fixture, &web_metadata(), &anonymous_caller()).is_ok());
 }
@@ -303,7 +347,9 @@ fn a_public_client_that_becomes_confidential_gets_a_secret() {
     let changed = update_client(&fixture, &client.id, Some(&client.token), &metadata, &anonymous_caller()).unwrap();
     assert!(changed.registered.with_secret);
     let secret = ClientSecret::from_random(&[7; 64]);
-    assert!(fixture.authenticate_client(client.id.as_str(), Some(secret.reveal()), AuthMethod::ClientSecretPost).is_ok());
+    assert!(
+        fixture.authenticate_client(client.id.as_str(), Some(secret.reveal()), AuthMethod::ClientSecretPost).is_ok()
+    );
 }
 
 /// A token issued for another purpose is not accepted, and neither is a terminated session.

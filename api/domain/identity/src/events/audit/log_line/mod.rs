@@ -15,7 +15,7 @@ use time::macros::format_description;
 use crate::event::AuditEventBody;
 use crate::ids::{GroupId, RealmId, UserId};
 use name_resolver::NameResolver;
-use types::{EventType, EventFields};
+use types::{EventFields, EventType};
 
 pub(super) use types::is_known;
 
@@ -48,7 +48,8 @@ fn build_line(evaluated: EvaluatedTx<'_, '_>, chain: &str, body: &AuditEventBody
     let names = NameResolver::new(evaluated, RealmId::parse(chain).ok());
     let event_type = types::find(&body.what, body.changes.get("kind").and_then(Value::as_str));
     let user = (body.actor.kind == "user").then(|| names.user_name(&body.actor.id)).flatten();
-    let principal = user.as_deref().or((!body.actor.id.is_empty()).then_some(&body.actor.id)).unwrap_or(UNKNOWN_PRINCIPAL);
+    let principal =
+        user.as_deref().or((!body.actor.id.is_empty()).then_some(&body.actor.id)).unwrap_or(UNKNOWN_PRINCIPAL);
     let specific = event_fields(&names, event_type, body, principal);
     let mut line = Map::new();
     let mut add = |name: &str, value: Value| drop(line.insert(name.to_owned(), value));
@@ -86,7 +87,12 @@ fn format_timestamp(at: Timestamp) -> String {
 }
 
 /// Returns the fields that are specific to the event's type.
-fn event_fields(names: &NameResolver<'_, '_>, event_type: &EventType, body: &AuditEventBody<'_>, principal: &str) -> Vec<(&'static str, Value)> {
+fn event_fields(
+    names: &NameResolver<'_, '_>,
+    event_type: &EventType,
+    body: &AuditEventBody<'_>,
+    principal: &str,
+) -> Vec<(&'static str, Value)> {
     let detail = |member| body.changes.get(member).unwrap_or(&Value::Null);
     let account = |id: &str| UserId::parse(id).ok().map(|id| ("account", names.account(id)));
     let object_account = || account(&body.object);
@@ -102,8 +108,12 @@ fn event_fields(names: &NameResolver<'_, '_>, event_type: &EventType, body: &Aud
             let user_id = [detail("user"), detail("sub")].into_iter().find_map(Value::as_str);
             [user_id.filter(|id| names.user_name(id).is_some()).and_then(account), None, None]
         }
-        EventFields::Replaced => [object_account(), field("previousAccount", names.previous_account(&body.object)), None],
-        EventFields::EndTime => [object_account(), field("previousEndTime", names.previous_end_time(&body.object)), None],
+        EventFields::Replaced => {
+            [object_account(), field("previousAccount", names.previous_account(&body.object)), None]
+        }
+        EventFields::EndTime => {
+            [object_account(), field("previousEndTime", names.previous_end_time(&body.object)), None]
+        }
         EventFields::Authority => [object_account(), field("authority", detail("authority").clone()), None],
         EventFields::Updater(updater) => [object_account(), field("updaterType", updater.into()), None],
         EventFields::Membership(updater) => [detail_account("user"), field("updaterType", updater.into()), group()],
@@ -128,7 +138,9 @@ fn render_message(event_type: &EventType, body: &AuditEventBody<'_>, specific: &
     let name = |field: &str| {
         let value = specific.iter().find(|(name, _)| *name == field).map(|(_, value)| value);
         // Fall back to the id if the name no longer exists.
-        value.and_then(|value| ["name", "uuid"].iter().find_map(|part| value.get(part)?.as_str())).unwrap_or(UNKNOWN_PRINCIPAL)
+        value
+            .and_then(|value| ["name", "uuid"].iter().find_map(|part| value.get(part)?.as_str()))
+            .unwrap_or(UNKNOWN_PRINCIPAL)
     };
     // Only the template is scanned for placeholders, so a name that contains braces is left unchanged.
     let mut out = String::new();

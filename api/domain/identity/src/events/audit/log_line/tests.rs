@@ -18,7 +18,10 @@ const ALICE: UserId = UserId([1; 16]);
 const GROUP: GroupId = GroupId([2; 16]);
 
 /// Runs a transaction and returns the log lines of its events.
-fn logged_lines<T>(fixture: &TestRealm, mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<T>, AbortError>) -> Vec<Value> {
+fn logged_lines<T>(
+    fixture: &TestRealm,
+    mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<T>, AbortError>,
+) -> Vec<Value> {
     let mut logged = Vec::new();
     let run = fixture.store.run(|tx| {
         let decision = f(tx)?;
@@ -78,11 +81,13 @@ fn names_come_from_after_the_transaction_or_else_from_before_it() {
     let new = |id, name: &str, parent| NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
     logged_line(&fixture, |tx| group::create(tx, &vo(), &new(GROUP, "atlas", None), &root()));
     let below = GroupId([3; 16]);
-    let created_line = logged_line(&fixture, |tx| group::create(tx, &vo(), &new(below, "{account}", Some(GROUP)), &root()));
+    let created_line =
+        logged_line(&fixture, |tx| group::create(tx, &vo(), &new(below, "{account}", Some(GROUP)), &root()));
     assert_eq!(created_line["group"], json!({"uuid": below.to_string(), "name": "atlas/{account}"}));
     assert_eq!(created_line["message"], "Group created with name atlas/{account}", "a name is no place for another");
-    let joined =
-        logged_line(&fixture, |tx| group::add_member(tx, &vo(), ALICE, GROUP, None, Provenance::Administrator, &root()));
+    let joined = logged_line(&fixture, |tx| {
+        group::add_member(tx, &vo(), ALICE, GROUP, None, Provenance::Administrator, &root())
+    });
     assert_eq!((&joined["@type"], &joined["category"]), (&json!("GroupMembershipAddedEvent"), &json!("ACCOUNT")));
     assert_eq!(joined["message"], "User alicia was added to group atlas");
 
@@ -109,10 +114,18 @@ fn names_are_read_without_guards() {
 fn a_user_without_a_name_is_logged_by_id() {
     let fixture = TestRealm::new();
     let unknown_user = logged_line(&fixture, |tx| {
-        access::WriteAccess::from_verified_secret(&vo(), &Caller::system()).record_event(tx, "session.end", &ALICE.to_string(), Value::Null)?;
+        access::WriteAccess::from_verified_secret(&vo(), &Caller::system()).record_event(
+            tx,
+            "session.end",
+            &ALICE.to_string(),
+            Value::Null,
+        )?;
         Ok(TxDecision::Commit(Ok::<_, ()>(())))
     });
-    assert_eq!((&unknown_user["principal"], &unknown_user["account"]["name"]), (&json!(UNKNOWN_PRINCIPAL), &Value::Null));
+    assert_eq!(
+        (&unknown_user["principal"], &unknown_user["account"]["name"]),
+        (&json!(UNKNOWN_PRINCIPAL), &Value::Null)
+    );
     assert_eq!(unknown_user["message"], format!("A session of {ALICE} was ended"));
 }
 

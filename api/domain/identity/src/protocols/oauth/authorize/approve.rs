@@ -4,11 +4,11 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::error::{AuthorizeError, AuthorizePageError};
-use super::evaluate::{AuthorizeContext, AuthorizeDecision, ApprovedGrant, evaluate_with, reject};
+use super::evaluate::{ApprovedGrant, AuthorizeContext, AuthorizeDecision, evaluate_with, reject_request};
 use super::par;
 use super::redirect::RedirectUrl;
 use super::request::AuthorizationRequest;
-use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::access::{self, Caller, Permission, WriteAccess};
 use crate::client::registration;
 use crate::code::{AuthorizationCode, CODE_LIFETIME_MS, Codes};
 use crate::consent::{self, ConsentDuration};
@@ -80,7 +80,8 @@ pub fn approve(
         store_consent(tx, realm, &granted, approval, &allowed)?;
     } else if granted.prompt.client.row.approved_for_everybody {
         let (user, client) = (granted.grant.user()?, &granted.prompt.client.key.1);
-        let consent_key = consent::ConsentTarget { user, client, redirect_uri: &granted.target.registered_uri, audiences: &[] };
+        let consent_key =
+            consent::ConsentTarget { user, client, redirect_uri: &granted.target.registered_uri, audiences: &[] };
         consent::record_preapproved(tx, &realm.key, &consent_key, &granted.prompt.scopes)?;
     }
     if let Some(session) = context.session.filter(|_| !granted.grant.sid.is_empty()) {
@@ -123,8 +124,12 @@ fn store_consent(
 ) -> Result<(), AbortError> {
     let (user, client) = (granted.grant.user()?, &granted.prompt.client.key.1);
     let remember_mode = if granted.prompt.can_be_remembered { approval.remember } else { ConsentDuration::Once };
-    let consent_key =
-        consent::ConsentTarget { user, client, redirect_uri: &granted.target.registered_uri, audiences: &granted.prompt.audience };
+    let consent_key = consent::ConsentTarget {
+        user,
+        client,
+        redirect_uri: &granted.target.registered_uri,
+        audiences: &granted.prompt.audience,
+    };
     consent::remember(tx, &realm.key, &consent_key, &granted.prompt.scopes, remember_mode)?;
     registration::claim(tx, &granted.prompt.client, user)?;
     let changes = json!({
@@ -141,6 +146,10 @@ fn store_consent(
 ///
 /// # Errors
 /// When storage fails.
-pub fn deny(read: &impl Read, realm: &StoredRecord<Realms>, request: &AuthorizationRequest) -> Result<AuthorizeDecision, AbortError> {
-    reject(read, realm, request, AuthorizeError::AccessDenied)
+pub fn deny(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    request: &AuthorizationRequest,
+) -> Result<AuthorizeDecision, AbortError> {
+    reject_request(read, realm, request, AuthorizeError::AccessDenied)
 }

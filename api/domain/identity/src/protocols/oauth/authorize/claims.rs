@@ -30,7 +30,7 @@ pub(super) struct RequestedClaims {
 }
 
 /// Returns the scope that releases a claim about a user, or `None` if the claim does not exist or is always released.
-fn scope_for_claim(claim: &str) -> Option<&'static str> {
+fn standard_scope_of(claim: &str) -> Option<&'static str> {
     if let Some((_, scope)) = SINGLE_CLAIMS.into_iter().find(|(name, _)| *name == claim) {
         return Some(scope);
     }
@@ -59,7 +59,7 @@ impl RequestedClaims {
         let (id_token, userinfo) = (parse_section(&members, "id_token")?, parse_section(&members, "userinfo")?);
         let subject = [&id_token, &userinfo].into_iter().find_map(|claims| claims.get("sub")?.get("value")?.as_str());
         let claims = || id_token.keys().chain(userinfo.keys());
-        let full_scope = |claim: &String| Scope::parse(scope_for_claim(claim)?).ok();
+        let full_scope = |claim: &String| Scope::parse(standard_scope_of(claim)?).ok();
         let minimal_scope = |claim: &String| scope_for_claim(claim).or_else(|| full_scope(claim));
         let acr = |member: &str| id_token.get("acr")?.get(member);
         let values = acr("value").into_iter().chain(acr("values").and_then(Value::as_array).into_iter().flatten());
@@ -71,7 +71,7 @@ impl RequestedClaims {
             scopes: claims().filter_map(full_scope).collect(),
             minimal_scopes: claims().filter_map(minimal_scope).collect(),
             destinations: ClaimDestinations {
-                id_token: id_token.keys().filter(|claim| scope_for_claim(claim).is_some()).cloned().collect(),
+                id_token: id_token.keys().filter(|claim| standard_scope_of(claim).is_some()).cloned().collect(),
                 userinfo_scopes: userinfo.keys().filter_map(minimal_scope).map(|scope| scope.to_string()).collect(),
             },
         })
@@ -110,8 +110,12 @@ mod tests {
 
     #[test]
     fn subject_and_auth_time_are_parsed() {
-        let requested = RequestedClaims::parse(r#"{"id_token":{"sub":{"value":"u"},"auth_time":{"essential":true},"x":null}}"#);
-        assert_eq!(requested, Some(RequestedClaims { subject: Some("u".into()), auth_time: true, ..RequestedClaims::default() }));
+        let requested =
+            RequestedClaims::parse(r#"{"id_token":{"sub":{"value":"u"},"auth_time":{"essential":true},"x":null}}"#);
+        assert_eq!(
+            requested,
+            Some(RequestedClaims { subject: Some("u".into()), auth_time: true, ..RequestedClaims::default() })
+        );
     }
 
     #[test]

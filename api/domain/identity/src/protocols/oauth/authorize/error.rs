@@ -5,9 +5,9 @@
 //! redirect.
 
 use super::response_target::RequestedTarget;
+use crate::access_blocker::{AccessBlocker, UserBlockedError};
 use crate::client::RequestObjectError;
 use crate::ids::ClientId;
-use crate::access_blocker::{AccessBlocker, UserBlockedError};
 use crate::token::IssueTokenError;
 
 /// An error that is shown only to the user.
@@ -111,9 +111,11 @@ impl AuthorizeError {
     #[must_use]
     pub const fn code(&self) -> &'static str {
         match self {
-            Self::InvalidParameter { .. } | Self::RepeatedParameter | Self::TooLarge | Self::ChallengeMissing | Self::TokenNotIssuable(_) => {
-                "invalid_request"
-            }
+            Self::InvalidParameter { .. }
+            | Self::RepeatedParameter
+            | Self::TooLarge
+            | Self::ChallengeMissing
+            | Self::TokenNotIssuable(_) => "invalid_request",
             Self::UnsupportedResponseType => "unsupported_response_type",
             Self::UnauthorizedClient => "unauthorized_client",
             Self::RequestNotSupported => "request_not_supported",
@@ -140,7 +142,9 @@ impl From<IssueTokenError> for AuthorizeError {
             | IssueTokenError::PublicClient
             | IssueTokenError::OwnerInactive => Self::UnauthorizedClient,
             IssueTokenError::Scope(_) => Self::InvalidScope(message),
-            IssueTokenError::UserBlocked(UserBlockedError { blocker: AccessBlocker::RulesUnsigned, .. }) => Self::AupUnsigned,
+            IssueTokenError::UserBlocked(UserBlockedError { blocker: AccessBlocker::RulesUnsigned, .. }) => {
+                Self::AupUnsigned
+            }
             IssueTokenError::UserNotFound | IssueTokenError::UserBlocked(_) => Self::AccessDenied,
             IssueTokenError::SecondFactorRequired => Self::SecondFactorRequired,
             IssueTokenError::TooLarge | IssueTokenError::MissingBinding(_) => Self::TokenNotIssuable(message),

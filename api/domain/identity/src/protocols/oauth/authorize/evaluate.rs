@@ -94,7 +94,11 @@ pub struct AuthorizeContext<'a> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn evaluate_error(read: &impl Read, realm: &StoredRecord<Realms>, redirect_error: &AuthorizeRedirectError) -> Result<AuthorizeDecision, AbortError> {
+pub fn evaluate_error(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    redirect_error: &AuthorizeRedirectError,
+) -> Result<AuthorizeDecision, AbortError> {
     Ok(match find_client_and_target(read, realm, &redirect_error.address())? {
         Ok((_, target)) => target.build_error_response(redirect_error.error.clone()),
         Err(page_error) => AuthorizeDecision::ErrorPage(page_error),
@@ -117,7 +121,7 @@ pub fn resolve_redirect_uri(
 
 /// Rejects a well-formed request. The error is returned to the client if the client is valid and the redirect URI is
 /// its own.
-pub(super) fn reject(
+pub(super) fn reject_request(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
     request: &AuthorizationRequest,
@@ -134,7 +138,11 @@ pub(super) fn reject(
 ///
 /// # Errors
 /// When storage fails.
-pub fn evaluate(read: &impl Read, realm: &StoredRecord<Realms>, context: &AuthorizeContext<'_>) -> Result<AuthorizeDecision, AbortError> {
+pub fn evaluate(
+    read: &impl Read,
+    realm: &StoredRecord<Realms>,
+    context: &AuthorizeContext<'_>,
+) -> Result<AuthorizeDecision, AbortError> {
     evaluate_with(read, realm, context, false)
 }
 
@@ -155,7 +163,10 @@ pub(super) fn evaluate_with(
         return Ok(target.build_error_response(error));
     }
     let silent = request.prompts().has(Prompt::None);
-    if context.session.is_some_and(|session| !is_requested_subject(session, request) && has_signed_in_since_request(session, context)) {
+    if context
+        .session
+        .is_some_and(|session| !is_requested_subject(session, request) && has_signed_in_since_request(session, context))
+    {
         // Prompting again would only lead to the same sign-in (OpenID Connect Core §3.1.2.1, id_token_hint).
         return Ok(target.build_error_response(AuthorizeError::DifferentUser));
     }
@@ -165,7 +176,11 @@ pub(super) fn evaluate_with(
             target.build_error_response(AuthorizeError::LoginRequired)
         } else {
             let hint = request.login_hint().map(str::to_owned);
-            AuthorizeDecision::Login(Box::new(LoginPrompt { client, hint, ui_locales: request.ui_locales().map(str::to_owned) }))
+            AuthorizeDecision::Login(Box::new(LoginPrompt {
+                client,
+                hint,
+                ui_locales: request.ui_locales().map(str::to_owned),
+            }))
         });
     };
     match check_authentication_level(read, &realm.row, &client, session, request)? {
@@ -181,14 +196,22 @@ pub(super) fn evaluate_with(
     };
     let can_be_remembered = consent::can_be_remembered(&client.row, &target.registered_uri)?;
     let audience = request.audience();
-    let consent_key =
-        consent::ConsentTarget { user, client: &client.key.1, redirect_uri: &target.registered_uri, audiences: audience.values() };
+    let consent_key = consent::ConsentTarget {
+        user,
+        client: &client.key.1,
+        redirect_uri: &target.registered_uri,
+        audiences: audience.values(),
+    };
     // A consent for all users also serves as the consent that offline_access needs (OpenID Connect Core §11).
     let remembered = can_be_remembered
         && !request.prompts().has(Prompt::Consent)
         && (client.row.approved_for_everybody || consent::covers(read, &realm.key, &consent_key, &scopes)?);
     let wants_logout_notification = !client.row.backchannel_logout_uri.is_empty() || client.row.saml.is_some();
-    let sid = if wants_logout_notification { backchannel::client_sid(read, &client, user, &session.sid())? } else { String::new() };
+    let sid = if wants_logout_notification {
+        backchannel::client_sid(read, &client, user, &session.sid())?
+    } else {
+        String::new()
+    };
     let grant = Grant {
         sid,
         claims: request.claim_destinations(),
@@ -301,7 +324,9 @@ pub(crate) fn grantable_scopes(
     let requested = request.effective_scopes(&client.row.scopes()?, &realm.row.path_scopes, read.level());
     let preview = PreviewRequest { client, user: Some(user), grant, scopes: requested.as_ref(), expires_in: None };
     Ok(match token::preview_scopes(read, realm, &preview)? {
-        Ok(scopes) if scopes.is_empty() => Err(AuthorizeError::InvalidScope("none of these scopes is allowed".to_owned())),
+        Ok(scopes) if scopes.is_empty() => {
+            Err(AuthorizeError::InvalidScope("none of these scopes is allowed".to_owned()))
+        }
         Ok(scopes) => Ok(scopes),
         Err(error) => Err(error.into()),
     })
@@ -319,7 +344,12 @@ fn has_signed_in_since_request(session: &LiveSession, context: &AuthorizeContext
 
 /// Returns whether a session belongs to the requested user, and its sign-in is recent enough for the request and the
 /// client.
-pub(crate) fn is_session_acceptable(read: &impl Read, client: &Client, session: &LiveSession, context: &AuthorizeContext<'_>) -> bool {
+pub(crate) fn is_session_acceptable(
+    read: &impl Read,
+    client: &Client,
+    session: &LiveSession,
+    context: &AuthorizeContext<'_>,
+) -> bool {
     let request = context.request;
     if !is_requested_subject(session, request) {
         return false;

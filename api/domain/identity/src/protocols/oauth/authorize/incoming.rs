@@ -4,9 +4,9 @@
 use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::error::{AuthorizeError, AuthorizePageError, AuthorizeRedirectError, AuthorizeRequestError};
-use super::parameters::RequestParameters;
 use super::par::{self, RequestUri};
-use super::request::{AuthorizationRequest, RequestFields, ParsedRequest};
+use super::parameters::RequestParameters;
+use super::request::{AuthorizationRequest, ParsedRequest, RequestFields};
 use crate::client::{self, FetchedKeys, RequestObject};
 use crate::realm::Realms;
 

@@ -8,13 +8,13 @@ mod approve;
 mod claims;
 mod error;
 mod evaluate;
+mod incoming;
+mod par;
 mod parameters;
 pub(crate) mod pkce;
 mod prompt;
-mod par;
 mod redirect;
 mod request;
-mod incoming;
 mod response_target;
 
 #[cfg(test)]
@@ -24,16 +24,19 @@ mod tests;
 
 use std::time::Duration;
 
-pub use approve::{ConsentApproval, CodeSeed, ConsentSource, approve, deny};
+pub use approve::{CodeSeed, ConsentApproval, ConsentSource, approve, deny};
 pub use error::{AuthorizeError, AuthorizePageError, AuthorizeRedirectError, AuthorizeRequestError};
-pub use evaluate::{AuthorizeContext, ConsentPrompt, AuthorizeDecision, ApprovedGrant, LoginPrompt, resolve_redirect_uri, evaluate, evaluate_error};
-pub(crate) use evaluate::{check_authentication_level, check_scopes, is_session_acceptable, grantable_scopes};
-pub use prompt::{Prompt, PromptSet};
+pub use evaluate::{
+    ApprovedGrant, AuthorizeContext, AuthorizeDecision, ConsentPrompt, LoginPrompt, evaluate, evaluate_error,
+    resolve_redirect_uri,
+};
+pub(crate) use evaluate::{check_authentication_level, check_scopes, grantable_scopes, is_session_acceptable};
+pub use incoming::{IncomingRequest, SignedRequest};
 pub use par::{PUSHED_REQUEST_LIFETIME_SECONDS, PushedRequest, PushedRequests, RequestUri, open_pushed, push, resume};
+pub use prompt::{Prompt, PromptSet};
 pub(crate) use redirect::find_registered_uri;
 pub use redirect::{FormPostResponse, RedirectUrl};
 pub use request::{AuthorizationRequest, MAX_REQUEST_BYTES, ParsedRequest};
-pub use incoming::{IncomingRequest, SignedRequest};
 
 /// How long a request waits for its user: long enough to find a password, but too short to be forgotten in a tab.
 pub const MAX_WAIT: Duration = Duration::from_secs(3600);

@@ -94,7 +94,10 @@ pub fn push(
     let proven_key = client.possession().key();
     let request = request.mark_pushed(&token.hash(), proven_key);
     if proven_key.is_some() && proven_key != request.dpop_key() {
-        return reject(request.into_error(client.id().clone(), invalid_parameter("dpop_jkt", "does not match the key of the DPoP proof")));
+        return reject(request.into_error(
+            client.id().clone(),
+            invalid_parameter("dpop_jkt", "does not match the key of the DPoP proof"),
+        ));
     }
     let target = match ResponseTarget::resolve(&realm.row, client.stored(), &request.requested_target()) {
         Ok(target) => target,
@@ -144,7 +147,11 @@ pub fn open_pushed(
     }
     if !row.browser.is_empty() {
         let is_same_browser = row.browser == browser.as_bytes();
-        return if is_same_browser { Ok(TxDecision::NoWrite(Ok(request))) } else { reject(AuthorizePageError::RequestUriInvalid) };
+        return if is_same_browser {
+            Ok(TxDecision::NoWrite(Ok(request)))
+        } else {
+            reject(AuthorizePageError::RequestUriInvalid)
+        };
     }
     let expires_ms = tx.now().plus_ms(MAX_WAIT.as_secs() * 1000).0;
     let row = PushedRequest { browser: browser.as_bytes().to_vec(), expires_ms, ..row };

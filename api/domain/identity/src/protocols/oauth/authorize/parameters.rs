@@ -89,7 +89,9 @@ pub(super) fn parse_code_challenge(parameters: &RequestParameters<'_>) -> Result
         (None, None) => Ok(None),
         (None, Some(_)) => Err(invalid_parameter("code_challenge", "missing")),
         (Some(challenge), Some("S256")) if pkce::is_well_formed(challenge) => Ok(Some(challenge.to_owned())),
-        (Some(_), Some("S256")) => Err(invalid_parameter("code_challenge", "must have 43 to 128 unreserved characters")),
+        (Some(_), Some("S256")) => {
+            Err(invalid_parameter("code_challenge", "must have 43 to 128 unreserved characters"))
+        }
         (Some(_), _) => Err(invalid_parameter("code_challenge_method", "must be S256")),
     }
 }

@@ -64,16 +64,21 @@ pub(super) fn is_custom_scheme(registered: &str) -> bool {
 /// port of a loopback address. If `localhost` is set, the port of `localhost` may differ too.
 pub(crate) fn find_registered_uri<'a>(localhost: bool, registered: &'a [String], requested: &str) -> Option<&'a str> {
     let localhost = localhost.then_some(LOCALHOST);
-    registered.iter().map(String::as_str).find(|registered| *registered == requested || matches_ignoring_port(localhost, registered, requested))
+    registered
+        .iter()
+        .map(String::as_str)
+        .find(|registered| *registered == requested || matches_ignoring_port(localhost, registered, requested))
 }
 
 fn matches_ignoring_port(localhost: Option<&str>, registered: &str, requested: &str) -> bool {
-    LOOPBACK_ORIGINS.into_iter().chain(localhost).any(|host| match (registered.strip_prefix(host), requested.strip_prefix(host)) {
-        (Some(registered), Some(requested)) => match (strip_port(registered), strip_port(requested)) {
-            (Some(registered), Some(requested)) => registered == requested,
+    LOOPBACK_ORIGINS.into_iter().chain(localhost).any(|host| {
+        match (registered.strip_prefix(host), requested.strip_prefix(host)) {
+            (Some(registered), Some(requested)) => match (strip_port(registered), strip_port(requested)) {
+                (Some(registered), Some(requested)) => registered == requested,
+                _ => false,
+            },
             _ => false,
-        },
-        _ => false,
+        }
     })
 }
 

@@ -6,7 +6,8 @@ use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 use super::claims::RequestedClaims;
 use super::error::{AuthorizeError, AuthorizePageError, AuthorizeRedirectError, AuthorizeRequestError};
 use super::parameters::{
-    FORM_POST, RequestParameters, parse_audience, invalid_parameter, get_bounded, parse_code_challenge, check_response_parameters, reject_unsupported, get_hint, parse_max_age,
+    FORM_POST, RequestParameters, check_response_parameters, get_bounded, get_hint, invalid_parameter, parse_audience,
+    parse_code_challenge, parse_max_age, reject_unsupported,
 };
 use super::prompt::{Prompt, PromptSet};
 use super::response_target::RequestedTarget;
@@ -159,7 +160,9 @@ impl ParsedRequest {
         if let Some(hint) = &self.id_token_hint {
             match token::verify_id_token(read, realm, keys, hint)? {
                 Ok(hint) => fields.subject = Some(hint.user.to_string()),
-                Err(_) if PromptSet::from_bits(fields.prompts).has(Prompt::None) => fields.subject = Some(String::new()),
+                Err(_) if PromptSet::from_bits(fields.prompts).has(Prompt::None) => {
+                    fields.subject = Some(String::new())
+                }
                 Err(_) => {}
             }
         }
@@ -169,7 +172,9 @@ impl ParsedRequest {
 
 impl RequestFields {
     /// Parses the client ID and the parameters that determine where and how the response is sent.
-    pub(super) fn parse_client_and_target(parameters: &RequestParameters<'_>) -> Result<(ClientId, Self), AuthorizePageError> {
+    pub(super) fn parse_client_and_target(
+        parameters: &RequestParameters<'_>,
+    ) -> Result<(ClientId, Self), AuthorizePageError> {
         for name in ["client_id", "redirect_uri"] {
             if parameters.is_repeated(name) {
                 return Err(AuthorizePageError::RepeatedParameter(name));
@@ -180,12 +185,15 @@ impl RequestFields {
         // An empty value is not treated as omitted, because it was sent on purpose.
         let redirect_uri = match parameters.get_all("redirect_uri").first().copied() {
             Some("") => return Err(AuthorizePageError::RedirectUriMissing),
-            Some(uri) if uri.len() > MAX_REDIRECT_URI_BYTES => return Err(AuthorizePageError::RedirectUriNotRegistered),
+            Some(uri) if uri.len() > MAX_REDIRECT_URI_BYTES => {
+                return Err(AuthorizePageError::RedirectUriNotRegistered);
+            }
             uri => uri.map(str::to_owned),
         };
         // If `state` is repeated with different values, it is ambiguous and is not echoed.
         let is_unambiguous = |state: &&str| parameters.get_all("state").iter().all(|other| other == state);
-        let state = parameters.get("state").filter(|state| state.len() <= MAX_ECHOED_STATE_BYTES).filter(is_unambiguous);
+        let state =
+            parameters.get("state").filter(|state| state.len() <= MAX_ECHOED_STATE_BYTES).filter(is_unambiguous);
         let fields = Self {
             client_id: client_id.to_string(),
             redirect_uri,
@@ -232,14 +240,16 @@ impl RequestFields {
         self.audience_open = audience.is_open();
         self.code_challenge = parse_code_challenge(parameters)?;
         let prompts = PromptSet::parse(parameters.get("prompt").unwrap_or_default());
-        self.prompts = prompts.ok_or(invalid_parameter("prompt", "unknown value, or none combined with another value"))?.bits();
+        self.prompts =
+            prompts.ok_or(invalid_parameter("prompt", "unknown value, or none combined with another value"))?.bits();
         self.max_age = parameters.get("max_age").map(parse_max_age).transpose()?;
         if parameters.get("display").is_some_and(|display| !DISPLAY_VALUES.contains(&display)) {
             return Err(invalid_parameter("display", "unknown value"));
         }
         let mut preferred = parameters.get("acr_values").unwrap_or_default().split(' ').find_map(Acr::from_name);
         if let Some(claims) = parameters.get("claims") {
-            let requested = RequestedClaims::parse(claims).ok_or(invalid_parameter("claims", "not a valid claims request"))?;
+            let requested =
+                RequestedClaims::parse(claims).ok_or(invalid_parameter("claims", "not a valid claims request"))?;
             self.subject = requested.subject;
             self.auth_time_requested = requested.auth_time;
             self.claim_scopes = requested.scopes.to_string();
@@ -299,7 +309,8 @@ impl AuthorizationRequest {
             return self.to_full_bytes();
         }
         let RequestFields { pushed, client_id, redirect_uri, login_hint, ui_locales, .. } = self.0.clone();
-        RequestFields { client_id, redirect_uri, login_hint, ui_locales, pushed, ..RequestFields::default() }.encode_to_vec()
+        RequestFields { client_id, redirect_uri, login_hint, ui_locales, pushed, ..RequestFields::default() }
+            .encode_to_vec()
     }
 
     pub(super) fn to_full_bytes(&self) -> Vec<u8> {
@@ -395,7 +406,12 @@ impl AuthorizationRequest {
 
     /// Returns the requested scopes, plus the scopes that release the requested claims if the client holds them.
     /// Requesting a claim that the client may not have is not an error. `None` means all of the client's scopes.
-    pub(super) fn effective_scopes(&self, client: &ScopeList, path_scopes: &[String], level: ClusterLevel) -> Option<ScopeList> {
+    pub(super) fn effective_scopes(
+        &self,
+        client: &ScopeList,
+        path_scopes: &[String],
+        level: ClusterLevel,
+    ) -> Option<ScopeList> {
         let scopes = self.scopes().filter(|scopes| !scopes.is_empty())?;
         let (held, requested) = (HeldScopes::new(client, path_scopes), HeldScopes::new(&scopes, path_scopes));
         let claims = if level < SINGLE_CLAIMS_SINCE { &self.0.claim_scopes } else { &self.0.minimal_claim_scopes };

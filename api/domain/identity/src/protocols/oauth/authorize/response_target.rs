@@ -34,7 +34,11 @@ pub(super) struct ResponseTarget {
 }
 
 impl ResponseTarget {
-    pub(super) fn resolve(realm: &Realm, client: &StoredRecord<Clients>, requested: &RequestedTarget<'_>) -> Result<Self, AuthorizePageError> {
+    pub(super) fn resolve(
+        realm: &Realm,
+        client: &StoredRecord<Clients>,
+        requested: &RequestedTarget<'_>,
+    ) -> Result<Self, AuthorizePageError> {
         if !client.row.active {
             return Err(AuthorizePageError::ClientSuspended);
         }
@@ -42,9 +46,11 @@ impl ResponseTarget {
         let is_public = client.row.token_endpoint_auth_method == AuthMethod::None.stored();
         let allow_localhost = is_public || realm.issuer.starts_with("http://");
         let (uri, registered) = match (requested.redirect_uri, registered_uris.as_slice()) {
-            (Some(sent), registered_uris) => {
-                (sent, redirect::find_registered_uri(allow_localhost, registered_uris, sent).ok_or(AuthorizePageError::RedirectUriNotRegistered)?)
-            }
+            (Some(sent), registered_uris) => (
+                sent,
+                redirect::find_registered_uri(allow_localhost, registered_uris, sent)
+                    .ok_or(AuthorizePageError::RedirectUriNotRegistered)?,
+            ),
             (None, [only]) => (only.as_str(), only.as_str()),
             (None, _) => return Err(AuthorizePageError::RedirectUriMissing),
         };

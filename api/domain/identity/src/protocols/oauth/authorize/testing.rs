@@ -153,7 +153,11 @@ impl FlowFixture {
             Ok(parsed) => {
                 let request = parsed.clone().resolve(view, &realm, &self.fixture.keys)?;
                 let session = self.load_session(view);
-                evaluate(view, &realm, &AuthorizeContext { request: &request, session: session.as_ref(), login_after_ms })
+                evaluate(
+                    view,
+                    &realm,
+                    &AuthorizeContext { request: &request, session: session.as_ref(), login_after_ms },
+                )
             }
         };
         self.fixture.store.with_view(run).unwrap()
@@ -179,9 +183,16 @@ impl FlowFixture {
     }
 
     /// Approves a request, either with the scopes that the consent page showed or, with `None`, by remembered consent.
-    pub(crate) fn approve(&self, query: &str, displayed: Option<(&str, ConsentDuration)>) -> Result<RedirectUrl, Box<AuthorizeDecision>> {
+    pub(crate) fn approve(
+        &self,
+        query: &str,
+        displayed: Option<(&str, ConsentDuration)>,
+    ) -> Result<RedirectUrl, Box<AuthorizeDecision>> {
         let request = self.parse_request(query);
-        let decision = displayed.map(|(displayed, remember)| ConsentApproval { shown_scopes: ScopeList::parse(displayed).unwrap(), remember });
+        let decision = displayed.map(|(displayed, remember)| ConsentApproval {
+            shown_scopes: ScopeList::parse(displayed).unwrap(),
+            remember,
+        });
         let seed = CodeSeed { code: self.unique_bytes(), grant: self.unique_bytes() };
         self.fixture.transact(|tx: &mut Tx<'_>| {
             let realm = realm::get(tx, &vo())?.unwrap();
@@ -285,7 +296,10 @@ impl FlowFixture {
     pub(crate) fn issue_access_token(&self, permit: &token::TokenPermit) -> String {
         let alg = self.fixture.realm().row.access_token_alg().unwrap();
         let signer = self.fixture.store.with_view(|view| self.fixture.keys.signer(view, &vo(), alg)).unwrap().unwrap();
-        token::issue(permit, &signer, self.unique_bytes(), Some(self.fixture.revision())).unwrap().sign(&signer).unwrap()
+        token::issue(permit, &signer, self.unique_bytes(), Some(self.fixture.revision()))
+            .unwrap()
+            .sign(&signer)
+            .unwrap()
     }
 
     pub(crate) fn revoke_consent(&self, client: &str) {

@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use super::testing::{ANNA, BEN, FlowFixture, WEB_QUERY, challenge, parse_query, query_parameter, public_client_query};
+use super::testing::{ANNA, BEN, FlowFixture, WEB_QUERY, challenge, parse_query, public_client_query, query_parameter};
 use super::*;
 use crate::client::ClientPatch;
 use crate::consent::ConsentDuration;
@@ -17,7 +17,8 @@ const ALL: &str = "openid profile offline_access";
 /// Returns the query with `changes` replacing the parameters of the same name. An empty value removes a parameter.
 fn override_parameters(query: &str, changes: &str) -> String {
     let changes = parse_query(changes);
-    let unchanged = parse_query(query).into_iter().filter(|(name, _)| changes.iter().all(|(changed, _)| changed != name));
+    let unchanged =
+        parse_query(query).into_iter().filter(|(name, _)| changes.iter().all(|(changed, _)| changed != name));
     let all = unchanged.chain(changes.iter().filter(|(_, value)| !value.is_empty()).cloned());
     url::form_urlencoded::Serializer::new(String::new()).extend_pairs(all).finish()
 }
@@ -50,7 +51,10 @@ fn other_errors_are_redirected_to_the_client() {
     let scopes: Vec<_> = (0..10_000).map(|n| format!("a{n}")).collect();
     let deep = format!(r#"{{"id_token":{{"a":{}1{}}}}}"#, "[".repeat(200), "]".repeat(200));
     let with_value = |name: &str, value: &str| {
-        override_parameters(WEB_QUERY, &url::form_urlencoded::Serializer::new(String::new()).append_pair(name, value).finish())
+        override_parameters(
+            WEB_QUERY,
+            &url::form_urlencoded::Serializer::new(String::new()).append_pair(name, value).finish(),
+        )
     };
     for (name, value, error) in [
         ("response_type", "", "invalid_request"),
@@ -104,7 +108,10 @@ fn other_errors_are_redirected_to_the_client() {
     for repeated in ["scope=a", "state=a", "nonce=a", "unknown=a&unknown=b", "response_type=code"] {
         assert_eq!(flow.outcome(&format!("{WEB_QUERY}&{repeated}")), "invalid_request", "{repeated}");
     }
-    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&resource=https://a&resource=https://b&audience=&audience=")), "consent");
+    assert_eq!(
+        flow.outcome(&format!("{WEB_QUERY}&resource=https://a&resource=https://b&audience=&audience=")),
+        "consent"
+    );
 }
 
 impl AuthorizeDecision {
@@ -171,8 +178,9 @@ fn only_a_login_after_the_request_satisfies_it() {
     let flow = FlowFixture::new();
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
     flow.fixture.advance_seconds(100);
-    let come_back =
-        |query: &str, at: u64| matches!(flow.evaluate_after_login(query, Some(START.0 + at * 1000)), AuthorizeDecision::Grant(_));
+    let come_back = |query: &str, at: u64| {
+        matches!(flow.evaluate_after_login(query, Some(START.0 + at * 1000)), AuthorizeDecision::Grant(_))
+    };
     for prompt in ["prompt=login", "prompt=select_account", "max_age=99", "max_age=0"] {
         let query = format!("{WEB_QUERY}&{prompt}");
         assert_eq!(flow.outcome(&query), "login", "{prompt}");
@@ -192,17 +200,24 @@ fn request_for_one_user_is_not_granted_to_another() {
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
     let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
     let access = flow.issue_access_token(&redeemed.permit);
-    let signer =
-        flow.fixture.store.with_view(|view| flow.fixture.keys.signer(view, &vo(), flow.fixture.realm().row.access_token_alg()?));
+    let signer = flow
+        .fixture
+        .store
+        .with_view(|view| flow.fixture.keys.signer(view, &vo(), flow.fixture.realm().row.access_token_alg()?));
     let prompt = IdTokenRequest { nonce: None, auth_time: false, access_token: &access };
     let hint =
-        token::issue_id_token(&redeemed.permit, &prompt, &IdTokenSigner::from_key(signer.unwrap().unwrap()), [1; 16]).unwrap();
+        token::issue_id_token(&redeemed.permit, &prompt, &IdTokenSigner::from_key(signer.unwrap().unwrap()), [1; 16])
+            .unwrap();
     let hinted = format!("{WEB_QUERY}&prompt=none&id_token_hint={hint}");
     let claimed =
         |who| format!("{WEB_QUERY}&claims=%7B%22id_token%22%3A%7B%22sub%22%3A%7B%22value%22%3A%22{who}%22%7D%7D%7D");
     assert_eq!((flow.outcome(&hinted), flow.outcome(&claimed(ANNA))), ("grant".into(), "grant".into()));
     assert_eq!(flow.outcome(&claimed(BEN)), "login");
-    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&prompt=none&id_token_hint={access}")), "login_required", "not an ID token");
+    assert_eq!(
+        flow.outcome(&format!("{WEB_QUERY}&prompt=none&id_token_hint={access}")),
+        "login_required",
+        "not an ID token"
+    );
     assert_eq!(flow.outcome(&format!("{WEB_QUERY}&id_token_hint=x")), "grant", "a hint that says nothing");
     flow.sign_in(BEN);
     assert_eq!(flow.outcome(&hinted), "login_required");
@@ -212,9 +227,15 @@ fn request_for_one_user_is_not_granted_to_another() {
     let for_anna = |at: u64| flow.evaluate_after_login(&claimed(ANNA), Some(at));
     assert!(matches!(for_anna(START.0 + 1), AuthorizeDecision::Login(_)), "signed in before the request");
     let reported = for_anna(START.0);
-    assert!(matches!(reported, AuthorizeDecision::RedirectError { error: AuthorizeError::DifferentUser, .. }), "{reported:?}");
+    assert!(
+        matches!(reported, AuthorizeDecision::RedirectError { error: AuthorizeError::DifferentUser, .. }),
+        "{reported:?}"
+    );
     assert_eq!(query_parameter(reported.url().unwrap(), "error").as_deref(), Some("login_required"));
-    assert!(matches!(flow.evaluate_after_login(WEB_QUERY, Some(START.0)), AuthorizeDecision::Consent(_)), "a request for anybody goes on");
+    assert!(
+        matches!(flow.evaluate_after_login(WEB_QUERY, Some(START.0)), AuthorizeDecision::Consent(_)),
+        "a request for anybody goes on"
+    );
 }
 
 /// Scopes that a policy denies are left out before the user is asked for consent, and are not issued later either.
@@ -237,7 +258,11 @@ fn scopes_are_filtered_before_consent_and_at_each_issuance() {
     assert_eq!(flow.redeem(&code).unwrap().permit.scopes().to_string(), "openid offline_access");
     let refreshed = flow.refresh_with("web", &token, None, &[]).unwrap();
     assert_eq!(refreshed.permit.scopes().to_string(), "openid offline_access");
-    assert_eq!(flow.outcome(&override_parameters(WEB_QUERY, "scope=profile")), "invalid_scope", "nothing is left to ask for");
+    assert_eq!(
+        flow.outcome(&override_parameters(WEB_QUERY, "scope=profile")),
+        "invalid_scope",
+        "nothing is left to ask for"
+    );
 }
 
 #[test]
@@ -246,7 +271,10 @@ fn scopes_that_differ_from_the_consent_page_are_not_granted() {
     let before = flow.fixture.revision();
     for displayed in ["openid", "openid profile email offline_access", "", "profile openid offline_access"] {
         let again = flow.approve(WEB_QUERY, Some((displayed, ConsentDuration::UntilRevoked))).unwrap_err();
-        assert!(matches!(&*again, AuthorizeDecision::Consent(prompt) if prompt.scopes.to_string() == ALL), "{displayed}");
+        assert!(
+            matches!(&*again, AuthorizeDecision::Consent(prompt) if prompt.scopes.to_string() == ALL),
+            "{displayed}"
+        );
     }
     assert_eq!(flow.fixture.revision(), before);
     assert!(flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::Once))).is_ok());
@@ -268,7 +296,11 @@ fn responses_contain_state_and_issuer() {
     let denied = flow.fixture.store.with_view(|view| deny(view, &flow.fixture.realm(), &request)).unwrap();
     let url = denied.url().unwrap();
     assert_eq!(query_parameter(url, "error").as_deref(), Some("access_denied"));
-    assert!(query_parameter(url, "state").is_some() && query_parameter(url, "iss").is_some() && query_parameter(url, "code").is_none());
+    assert!(
+        query_parameter(url, "state").is_some()
+            && query_parameter(url, "iss").is_some()
+            && query_parameter(url, "code").is_none()
+    );
 }
 
 #[test]
@@ -288,7 +320,11 @@ fn redirect_uri_defaults_to_the_only_registered_one() {
 fn a_loopback_client_chooses_its_port() {
     let flow = FlowFixture::new();
     for port in [":1", ":4711", ""] {
-        assert_eq!(flow.outcome(&public_client_query("native", &format!("http://127.0.0.1{port}/cb"))), "consent", "{port}");
+        assert_eq!(
+            flow.outcome(&public_client_query("native", &format!("http://127.0.0.1{port}/cb"))),
+            "consent",
+            "{port}"
+        );
     }
     assert!(flow.outcome(&public_client_query("native", "http://localhost/cb")).starts_with("page"));
 }
@@ -296,7 +332,8 @@ fn a_loopback_client_chooses_its_port() {
 #[test]
 fn request_round_trips_through_its_encoding() {
     let flow = FlowFixture::new();
-    let request = flow.parse_request(&format!("{WEB_QUERY}&max_age=5&prompt=login%20consent&login_hint=anna&resource=https://a"));
+    let request =
+        flow.parse_request(&format!("{WEB_QUERY}&max_age=5&prompt=login%20consent&login_hint=anna&resource=https://a"));
     let back = AuthorizationRequest::from_bytes(&request.to_bytes()).unwrap();
     assert_eq!(back, request);
     assert_eq!((back.client_id(), back.state(), back.login_hint()), ("web", Some("s1"), Some("anna")));
@@ -330,7 +367,10 @@ fn no_code_is_stored_unless_the_request_is_granted() {
     set_active(&flow.fixture, ANNA, false);
     let suspended = flow.fixture.revision();
     assert!(before < suspended);
-    assert!(matches!(*flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::Once))).unwrap_err(), AuthorizeDecision::Login(_)));
+    assert!(matches!(
+        *flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::Once))).unwrap_err(),
+        AuthorizeDecision::Login(_)
+    ));
     assert_eq!(flow.fixture.revision(), suspended);
 }
 
@@ -340,7 +380,9 @@ fn no_code_is_stored_unless_the_request_is_granted() {
 fn requested_claim_needs_consent_like_a_scope() {
     let flow = FlowFixture::new();
     let claims = "claims=%7B%22userinfo%22%3A%7B%22email%22%3Anull%2C%22phone_number%22%3Anull%7D%7D";
-    let AuthorizeDecision::Consent(prompt) = flow.evaluate(&format!("{WEB_QUERY}&{claims}")) else { panic!("nobody is asked") };
+    let AuthorizeDecision::Consent(prompt) = flow.evaluate(&format!("{WEB_QUERY}&{claims}")) else {
+        panic!("nobody is asked")
+    };
     assert_eq!(prompt.scopes.to_string(), "openid profile offline_access claim:email");
     // A user who consented to the whole scope is not asked again for a part of it.
     let whole = WEB_QUERY.replace("profile", "profile%20email");
@@ -368,10 +410,12 @@ fn the_id_token_has_the_claims_that_were_requested_for_it() {
         let redirect = flow.approve(&request, Some((scopes, ConsentDuration::Once))).unwrap();
         let permit = flow.redeem(&super::testing::query_parameter(&redirect, "code").unwrap()).unwrap().permit;
         let (realm, client) = (flow.fixture.realm(), flow.authenticate_client("web"));
-        let signer = flow.fixture.store.with_view(|view| flow.fixture.keys.id_token_signer(view, &realm.row, client.stored()));
+        let signer =
+            flow.fixture.store.with_view(|view| flow.fixture.keys.id_token_signer(view, &realm.row, client.stored()));
         let prompt = IdTokenRequest { nonce: None, auth_time: false, access_token: "a" };
-        let token =
-            super::testing::decode_claims(&token::issue_id_token(&permit, &prompt, &signer.unwrap().unwrap(), [0; 16]).unwrap());
+        let token = super::testing::decode_claims(
+            &token::issue_id_token(&permit, &prompt, &signer.unwrap().unwrap(), [0; 16]).unwrap(),
+        );
         assert_eq!(
             ["updated_at", "preferred_username"].map(|claim| token.get(claim).is_some()),
             expected,

@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::record::{AuthorizationCode, Codes, USED_CODE_RETENTION_MS};
-use crate::access::{WriteAccess, Caller};
+use crate::access::{Caller, WriteAccess};
 use crate::audience::Audience;
 use crate::authorize::pkce;
 use crate::client::{AuthenticatedClient, GrantType};
@@ -114,18 +114,23 @@ pub fn redeem(
         expires_in: presented.expires_in,
         groups: None,
     };
-    let FirstToken { permit, user, with_refresh_token } = match grant::authorize_first_token(tx, realm, client, (id, &grant), &request)? {
-        Ok(first) => first,
-        Err(grant_error) => return reject(grant_error.into()),
+    let FirstToken { permit, user, with_refresh_token } =
+        match grant::authorize_first_token(tx, realm, client, (id, &grant), &request)? {
+            Ok(first) => first,
+            Err(grant_error) => return reject(grant_error.into()),
+        };
+    let refresh = if with_refresh_token {
+        Some(refresh::create_family(tx, realm, client, id, grant.clone(), presented.secret)?)
+    } else {
+        None
     };
-    let refresh =
-        if with_refresh_token { Some(refresh::create_family(tx, realm, client, id, grant.clone(), presented.secret)?) } else { None };
     let now = tx.now();
-    let used = AuthorizationCode { used_ms: now.0, expires_ms: now.plus_ms(USED_CODE_RETENTION_MS).0, ..code.row.clone() };
+    let used =
+        AuthorizationCode { used_ms: now.0, expires_ms: now.plus_ms(USED_CODE_RETENTION_MS).0, ..code.row.clone() };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<Codes>(code.key, used)?;
     let (nonce, auth_time_requested) = (code.row.nonce, code.row.auth_time_requested);
-    Ok(TxDecision::Commit(Ok(RedeemedGrant { permit, refresh, grant: grant, grant_id: id, user, nonce, auth_time_requested })))
+    Ok(TxDecision::Commit(Ok(RedeemedGrant { permit, refresh, grant, grant_id: id, user, nonce, auth_time_requested })))
 }
 
 fn verify_proofs(

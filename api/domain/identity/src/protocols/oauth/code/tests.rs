@@ -4,11 +4,13 @@ use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
 
 use super::*;
-use crate::audience::Audience;
-use crate::authorize::testing::{ANNA, BEN, FlowFixture, VERIFIER, WEB_QUERY, challenge, decode_claims, public_client_query};
-use crate::client::{ClientNotBefore, ClientPatch};
-use crate::grant::{InactiveGrantReason, GrantError};
 use crate::access_blocker::{AccessBlocker, UserBlockedError};
+use crate::audience::Audience;
+use crate::authorize::testing::{
+    ANNA, BEN, FlowFixture, VERIFIER, WEB_QUERY, challenge, decode_claims, public_client_query,
+};
+use crate::client::{ClientNotBefore, ClientPatch};
+use crate::grant::{GrantError, InactiveGrantReason};
 use crate::realm::RealmNotBefore;
 use crate::session::testing::set_active;
 use crate::testing::{id, root, vo};
@@ -54,15 +56,22 @@ fn reuse_revokes_all_tokens_of_the_first_use() {
 #[test]
 fn client_without_the_proofs_neither_redeems_nor_revokes() {
     let flow = FlowFixture::new();
-    let (plain, with_pkce) = (flow.issue_code(WEB_QUERY), flow.issue_code(&format!("{WEB_QUERY}&{}", pkce_parameters())));
-    let assert_rejected = |client: &str, code: &str, change: for<'a> fn(&mut PresentedCode<'a>), error: &RedeemCodeError| {
-        let before = flow.fixture.revision();
-        assert_eq!(flow.redeem_with(client, code, change).unwrap_err(), *error);
-        assert_eq!(flow.fixture.revision(), before, "nothing is written");
-    };
+    let (plain, with_pkce) =
+        (flow.issue_code(WEB_QUERY), flow.issue_code(&format!("{WEB_QUERY}&{}", pkce_parameters())));
+    let assert_rejected =
+        |client: &str, code: &str, change: for<'a> fn(&mut PresentedCode<'a>), error: &RedeemCodeError| {
+            let before = flow.fixture.revision();
+            assert_eq!(flow.redeem_with(client, code, change).unwrap_err(), *error);
+            assert_eq!(flow.fixture.revision(), before, "nothing is written");
+        };
     let wrong = |used: bool| {
         assert_rejected("other", &plain, |_| {}, &RedeemCodeError::ClientMismatch);
-        assert_rejected("web", &plain, |p| p.redirect_uri = Some("https://rp.example/cb/"), &RedeemCodeError::RedirectUriMismatch);
+        assert_rejected(
+            "web",
+            &plain,
+            |p| p.redirect_uri = Some("https://rp.example/cb/"),
+            &RedeemCodeError::RedirectUriMismatch,
+        );
         assert_rejected("web", &plain, |p| p.redirect_uri = None, &RedeemCodeError::RedirectUriMismatch);
         // A verifier without a challenge, and a challenge without a verifier.
         assert_rejected("web", &plain, |p| p.verifier = Some(VERIFIER), &RedeemCodeError::InvalidVerifier);
@@ -128,9 +137,15 @@ fn code_is_invalid_once_its_grant_is() {
             },
             InactiveGrantReason::UserRevoked,
         ),
-        (|flow| flow.fixture.transact(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap(), InactiveGrantReason::UserNotFound),
+        (
+            |flow| flow.fixture.transact(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap(),
+            InactiveGrantReason::UserNotFound,
+        ),
         (|flow| flow.fixture.commit(|tx| tx.touch::<RealmNotBefore>(&vo())), InactiveGrantReason::RealmRevoked),
-        (|flow| flow.fixture.commit(|tx| tx.touch::<ClientNotBefore>(&(vo(), id("web")))), InactiveGrantReason::ClientRevoked),
+        (
+            |flow| flow.fixture.commit(|tx| tx.touch::<ClientNotBefore>(&(vo(), id("web")))),
+            InactiveGrantReason::ClientRevoked,
+        ),
         (|flow| flow.revoke_consent("web"), InactiveGrantReason::ConsentRevoked),
     ];
     for (kill, reason) in cases {
@@ -173,7 +188,10 @@ fn an_audience_can_be_narrowed_and_not_widened() {
     assert_eq!(aud(&both, &[]).unwrap(), json!(["https://a.example", "https://b.example"]));
     assert_eq!(aud(&both, &["https://b.example"]).unwrap(), json!("https://b.example"));
     assert_eq!(aud(&both, &["https://c.example"]).unwrap_err(), GrantError::AudienceNotGranted.into());
-    assert_eq!(aud(&both, &["https://a.example", "https://c.example"]).unwrap_err(), GrantError::AudienceNotGranted.into());
+    assert_eq!(
+        aud(&both, &["https://a.example", "https://c.example"]).unwrap_err(),
+        GrantError::AudienceNotGranted.into()
+    );
     assert_eq!(aud(WEB_QUERY, &["https://c.example"]).unwrap(), json!("https://c.example"), "a part of anyone");
 }
 

@@ -3,11 +3,11 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
 use super::EXPIRED_RETENTION_MS;
-use super::record::{DeviceCode, DeviceCodes, DeviceCodeState};
+use super::record::{DeviceCode, DeviceCodeState, DeviceCodes};
 use super::user_code::UserCode;
 use crate::access::Caller;
 use crate::authorize::{self, AuthorizationRequest};
-use crate::client::{self, ClientAuthError, Clients, GrantType, PresentedCredentials, ClientProof};
+use crate::client::{self, ClientAuthError, ClientProof, Clients, GrantType, PresentedCredentials};
 use crate::ids::ClientId;
 use crate::opaque::{OPAQUE_TOKEN_LEN, OpaqueToken};
 use crate::realm::{Realm, Realms};

@@ -3,8 +3,8 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 use serde_json::json;
 
-use super::lookup::{UserCodeError, build_prompt, find, commit_if_written, check_pending};
-use super::record::{DeviceCode, DeviceCodes, DeviceCodeState};
+use super::lookup::{UserCodeError, build_prompt, check_pending, commit_if_written, find};
+use super::record::{DeviceCode, DeviceCodeState, DeviceCodes};
 use super::user_code::UserCode;
 use super::{APPROVED_LIFETIME_MS, EXPIRED_RETENTION_MS};
 use crate::TxResult;

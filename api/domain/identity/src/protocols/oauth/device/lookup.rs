@@ -4,8 +4,8 @@ use std::net::IpAddr;
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
+use super::record::{DeviceCode, DeviceCodeByUserCode, DeviceCodeState, DeviceCodes};
 use super::throttle::UserCodeThrottle;
-use super::record::{DeviceCode, DeviceCodeByUserCode, DeviceCodes, DeviceCodeState};
 use super::user_code::UserCode;
 use crate::access::Caller;
 use crate::authorize::{self, AuthorizeContext, AuthorizeError};
@@ -87,7 +87,10 @@ pub(super) fn find(
 }
 
 /// Checks that a code is still awaiting a decision.
-pub(super) fn check_pending(read: &impl Read, code: &StoredRecord<DeviceCodes>) -> Result<Result<(), UserCodeError>, AbortError> {
+pub(super) fn check_pending(
+    read: &impl Read,
+    code: &StoredRecord<DeviceCodes>,
+) -> Result<Result<(), UserCodeError>, AbortError> {
     let expired = code.row.valid_until_ms <= read.now().0 || restore::is_pre_restore(read, code.revision)?;
     Ok(match code.row.state()? {
         DeviceCodeState::Pending if expired => Err(UserCodeError::Expired),

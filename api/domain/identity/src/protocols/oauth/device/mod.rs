@@ -8,10 +8,10 @@
 
 mod authorization;
 mod decide;
-mod throttle;
 mod lookup;
 mod record;
 mod redeem;
+mod throttle;
 mod user_code;
 
 #[cfg(test)]
@@ -21,10 +21,13 @@ pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
 
-pub use authorization::{DeviceAuthorizationError, DeviceAuthorization, DEFAULT_LIFETIME_SECONDS, DeviceSeed, create_authorization, identify_client};
+pub use authorization::{
+    DEFAULT_LIFETIME_SECONDS, DeviceAuthorization, DeviceAuthorizationError, DeviceSeed, create_authorization,
+    identify_client,
+};
 pub use decide::{approve, deny};
 pub use lookup::{DeviceConsentPrompt, UserCodeError, lookup};
-pub use record::{DeviceCode, DeviceCodeByUserCode, DeviceCodes, DeviceCodeState};
+pub use record::{DeviceCode, DeviceCodeByUserCode, DeviceCodeState, DeviceCodes};
 pub use redeem::{PollError, PresentedDeviceCode, may_be_approved, redeem};
 pub use user_code::UserCode;
 

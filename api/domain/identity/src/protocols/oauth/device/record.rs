@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Table, TableId, Timestamp, UniqueIndex};
+use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Table, TableId, Timestamp, UniqueIndex};
 
 use super::user_code::UserCode;
 use crate::authorize::AuthorizationRequest;
@@ -90,8 +90,16 @@ impl DeviceCode {
     /// # Errors
     /// When the record holds a value this version does not know.
     pub fn state(&self) -> Result<DeviceCodeState, AbortError> {
-        let all = [DeviceCodeState::Pending, DeviceCodeState::Approved, DeviceCodeState::Denied, DeviceCodeState::Redeemed, DeviceCodeState::Reused];
-        all.into_iter().find(|state| state.stored() == self.state).ok_or_else(|| AbortError::corrupt("device code state"))
+        let all = [
+            DeviceCodeState::Pending,
+            DeviceCodeState::Approved,
+            DeviceCodeState::Denied,
+            DeviceCodeState::Redeemed,
+            DeviceCodeState::Reused,
+        ];
+        all.into_iter()
+            .find(|state| state.stored() == self.state)
+            .ok_or_else(|| AbortError::corrupt("device code state"))
     }
 
     pub(super) fn request(&self) -> Result<AuthorizationRequest, AbortError> {

@@ -11,8 +11,8 @@ use zeroize::Zeroizing;
 
 use super::RETRY_WINDOW_MS;
 use super::decide::replace_record;
-use super::record::{DeviceCode, DeviceCodes, DeviceCodeState};
-use crate::access::{WriteAccess, Caller};
+use super::record::{DeviceCode, DeviceCodeState, DeviceCodes};
+use crate::access::{Caller, WriteAccess};
 use crate::audience::Audience;
 use crate::authorize::{AuthorizationRequest, pkce};
 use crate::client::{AuthenticatedClient, GrantType};
@@ -122,7 +122,9 @@ pub fn redeem(
         DeviceCodeState::Redeemed if tx.now().0 >= code.row.redeemed_ms.saturating_add(RETRY_WINDOW_MS) => {
             handle_reuse(tx, realm, code, caller)
         }
-        DeviceCodeState::Approved | DeviceCodeState::Redeemed => issue_tokens(tx, realm, client, presented, (code, &request)),
+        DeviceCodeState::Approved | DeviceCodeState::Redeemed => {
+            issue_tokens(tx, realm, client, presented, (code, &request))
+        }
     }
 }
 
@@ -135,7 +137,11 @@ pub fn may_be_approved(read: &impl Read, client: &AuthenticatedClient, code: &st
     let Some(hash) = TokenHash::from_presented(code) else { return Ok(false) };
     let Some(code) = read.get::<DeviceCodes>(&(client.realm().clone(), hash))? else { return Ok(false) };
     let is_same_client = code.row.request()?.client_id() == client.id().as_str();
-    Ok(is_same_client && matches!(code.row.state()?, DeviceCodeState::Pending | DeviceCodeState::Approved | DeviceCodeState::Redeemed))
+    Ok(is_same_client
+        && matches!(
+            code.row.state()?,
+            DeviceCodeState::Pending | DeviceCodeState::Approved | DeviceCodeState::Redeemed
+        ))
 }
 
 fn verify_proofs(
@@ -166,10 +172,11 @@ fn issue_tokens(
         expires_in: presented.expires_in,
         groups: None,
     };
-    let FirstToken { permit, user, with_refresh_token } = match grant::authorize_first_token(tx, realm, client, (id, &grant), &token_request)? {
-        Ok(first) => first,
-        Err(error) => return reject(error.into()),
-    };
+    let FirstToken { permit, user, with_refresh_token } =
+        match grant::authorize_first_token(tx, realm, client, (id, &grant), &token_request)? {
+            Ok(first) => first,
+            Err(error) => return reject(error.into()),
+        };
     let is_retry = code.row.state()? == DeviceCodeState::Redeemed;
     let refresh = if !with_refresh_token {
         None
@@ -193,7 +200,7 @@ fn issue_tokens(
         replace_record(tx, code.key, row)?;
     }
     let (nonce, auth_time_requested) = (request.nonce().map(str::to_owned), request.is_auth_time_requested());
-    let redeemed = RedeemedGrant { permit, refresh, grant: grant, grant_id: id, user, nonce, auth_time_requested };
+    let redeemed = RedeemedGrant { permit, refresh, grant, grant_id: id, user, nonce, auth_time_requested };
     Ok(if is_retry { TxDecision::NoWrite(Ok(redeemed)) } else { TxDecision::Commit(Ok(redeemed)) })
 }
 
@@ -208,7 +215,12 @@ fn handle_reuse(
     let (id, grant) = code.row.grant()?;
     let changes = json!({"client": grant.client_id, "user": grant.user()?.to_string()});
     grant::revoke(tx, &realm.key, id)?;
-    WriteAccess::from_verified_secret(&realm.key, caller).record_event(tx, "device_code.reuse", &id.to_string(), changes)?;
+    WriteAccess::from_verified_secret(&realm.key, caller).record_event(
+        tx,
+        "device_code.reuse",
+        &id.to_string(),
+        changes,
+    )?;
     replace_record(tx, code.key, DeviceCode { state: DeviceCodeState::Reused.stored(), ..code.row })?;
     Ok(TxDecision::Commit(Err(PollError::Reused)))
 }

@@ -6,11 +6,11 @@ use serde_json::json;
 use super::testing::{DeviceFixture, SCOPES};
 use super::*;
 use crate::access::Caller;
+use crate::access_blocker::{AccessBlocker, UserBlockedError};
 use crate::audience::Audience;
 use crate::authorize::testing::{ANNA, VERIFIER, challenge, decode_claims};
 use crate::client::{ClientNotBefore, ClientPatch};
-use crate::grant::{InactiveGrantReason, GrantError};
-use crate::access_blocker::{AccessBlocker, UserBlockedError};
+use crate::grant::{GrantError, InactiveGrantReason};
 use crate::restore::{IncarnationTag, RestoreInfo, begin_incarnation, incarnation_of};
 use crate::session::testing::set_active;
 use crate::testing::{id, root, vo};
@@ -45,7 +45,10 @@ fn approved_device_gets_the_approved_scopes() {
             ..ClientPatch::default()
         },
     );
-    assert!(devices.poll("web", &devices.request_and_approve("web")).unwrap().refresh.is_none(), "it could not refresh");
+    assert!(
+        devices.poll("web", &devices.request_and_approve("web")).unwrap().refresh.is_none(),
+        "it could not refresh"
+    );
 }
 
 #[test]
@@ -168,7 +171,8 @@ fn an_audience_can_be_narrowed_and_not_widened() {
     let poll = |audience: &str| {
         let audience = Audience::from_params(&[audience], &[], &[]).unwrap();
         let code = codes.device_code.reveal();
-        let (realm, client, seed) = (devices.flow.fixture.realm(), devices.flow.authenticate_client("web"), devices.flow.unique_bytes());
+        let (realm, client, seed) =
+            (devices.flow.fixture.realm(), devices.flow.authenticate_client("web"), devices.flow.unique_bytes());
         let presented =
             PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed: &seed };
         devices.flow.fixture.transact(|tx| redeem(tx, &realm, &client, &presented, &root()))
@@ -182,7 +186,8 @@ fn an_audience_can_be_narrowed_and_not_widened() {
 #[test]
 fn concurrent_polls_conflict() {
     let devices = DeviceFixture::new();
-    let (codes, realm, client) = (devices.request_and_approve("web"), devices.flow.fixture.realm(), devices.flow.authenticate_client("web"));
+    let (codes, realm, client) =
+        (devices.request_and_approve("web"), devices.flow.fixture.realm(), devices.flow.authenticate_client("web"));
     let (audience, caller) = (Audience::default(), root());
     let code = codes.device_code.reveal();
     let presented = |seed| PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed };
@@ -212,7 +217,8 @@ fn codes_from_before_a_restore_have_expired() {
     };
     let store = devices.flow.fixture.store.fork(Revision(restored.incarnation << 44));
     store.run(|tx| begin_incarnation(tx, &restored).map(TxDecision::Commit)).unwrap();
-    let (realm, client, audience) = (devices.flow.fixture.realm(), devices.flow.authenticate_client("web"), Audience::default());
+    let (realm, client, audience) =
+        (devices.flow.fixture.realm(), devices.flow.authenticate_client("web"), Audience::default());
     for code in [&waiting, &approved] {
         let presented = PresentedDeviceCode {
             code: code.device_code.reveal(),

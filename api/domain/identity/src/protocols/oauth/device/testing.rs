@@ -32,10 +32,15 @@ impl DeviceFixture {
         Self { flow }
     }
 
-    pub(crate) fn try_request_codes(&self, client: &str, query: &str) -> Result<DeviceAuthorization, DeviceAuthorizationError> {
+    pub(crate) fn try_request_codes(
+        &self,
+        client: &str,
+        query: &str,
+    ) -> Result<DeviceAuthorization, DeviceAuthorizationError> {
         let request = AuthorizationRequest::parse_device_request(&id(client), &parse_query(query)).unwrap();
         let random = || self.flow.unique_bytes();
-        let seed = DeviceSeed { device_code: self.flow.unique_bytes(), user_codes: [random(), random(), random(), random()] };
+        let seed =
+            DeviceSeed { device_code: self.flow.unique_bytes(), user_codes: [random(), random(), random(), random()] };
         let caller = Caller::client(&id(client), Some("198.51.100.7".parse().unwrap()), "r2");
         let realm = self.flow.fixture.realm();
         self.flow.fixture.transact(|tx| {
@@ -67,7 +72,8 @@ impl DeviceFixture {
     }
 
     pub(crate) fn approve(&self, code: UserCode, displayed: &str) -> Result<(), UserCodeError> {
-        let (realm, displayed, id) = (self.flow.fixture.realm(), ScopeList::parse(displayed).unwrap(), self.flow.unique_bytes());
+        let (realm, displayed, id) =
+            (self.flow.fixture.realm(), ScopeList::parse(displayed).unwrap(), self.flow.unique_bytes());
         self.run_in_session(|tx, session, caller| approve(tx, &realm, session, (code, &displayed), &id, caller))
     }
 

@@ -7,7 +7,7 @@ use serde_json::json;
 use super::testing::{DeviceFixture, SCOPES};
 use super::*;
 use crate::authorize::testing::{ANNA, BEN, WEB_QUERY};
-use crate::authorize::{AuthorizeError, AuthorizeDecision};
+use crate::authorize::{AuthorizeDecision, AuthorizeError};
 use crate::client::{ClientPatch, GrantType};
 use crate::consent::ConsentDuration;
 use crate::scope::ScopeRequestError;
@@ -27,7 +27,10 @@ fn prompt_shows_the_client_and_its_scopes() {
     let displayed = devices.lookup(codes.user_code).unwrap();
     assert_eq!((displayed.client.key.1.as_str(), displayed.scopes.to_string().as_str()), ("web", SCOPES));
     assert_eq!(displayed.address, Some("198.51.100.7".parse().unwrap()));
-    assert!(!devices.flow.fixture.state_contains(codes.device_code.reveal().as_bytes()), "a device code is kept as its hash");
+    assert!(
+        !devices.flow.fixture.state_contains(codes.device_code.reveal().as_bytes()),
+        "a device code is kept as its hash"
+    );
 
     // The client's own lifetime applies, and a request without scopes gets all of the client's scopes.
     let fields = ClientPatch { device_code_validity_seconds: Some(60), ..ClientPatch::default() };
@@ -47,7 +50,9 @@ fn unauthorized_client_gets_no_code() {
     };
     assert_eq!(rejection("native", ""), IssueTokenError::GrantTypeNotAllowed(GrantType::DeviceCode));
     let scope = rejection("web", "scope=openid%20scim%3Aread");
-    assert!(matches!(scope, IssueTokenError::Scope(ScopeRequestError::NotAllowed(scope)) if scope.as_str() == "scim:read"));
+    assert!(
+        matches!(scope, IssueTokenError::Scope(ScopeRequestError::NotAllowed(scope)) if scope.as_str() == "scim:read")
+    );
     devices
         .flow
         .fixture
@@ -64,7 +69,14 @@ fn a_user_code_belongs_to_one_device() {
         let seed = DeviceSeed { device_code: [device_code; 32], user_codes };
         devices.flow.fixture.transact(|tx| {
             let client = crate::client::get(tx, &vo(), &id("web"))?.unwrap();
-            create_authorization(tx, &crate::realm::get(tx, &vo())?.unwrap(), &client, &request, &seed, &crate::testing::root())
+            create_authorization(
+                tx,
+                &crate::realm::get(tx, &vo())?.unwrap(),
+                &client,
+                &request,
+                &seed,
+                &crate::testing::root(),
+            )
         })
     };
     let first = begin(1, [[1; 8]; 4]).unwrap();

@@ -5,9 +5,9 @@ use std::time::Duration;
 use raft_store_core::{AbortError, Read, Tx};
 use serde_json::json;
 
-use crate::access::{WriteAccess, Caller};
+use crate::access::{Caller, WriteAccess};
 use crate::ids::{RealmId, UserId};
-use crate::signin::{AttemptTarget, ThrottleCounter, CounterKind, ThrottledError, network_prefix};
+use crate::signin::{AttemptTarget, CounterKind, ThrottleCounter, ThrottledError, network_prefix};
 
 /// The counters of wrong codes that apply to a user's next attempt.
 pub(super) struct UserCodeThrottle<'a> {
@@ -18,7 +18,12 @@ pub(super) struct UserCodeThrottle<'a> {
 }
 
 impl<'a> UserCodeThrottle<'a> {
-    pub(super) fn load(read: &impl Read, realm: &'a RealmId, user: UserId, caller: &'a Caller) -> Result<Self, AbortError> {
+    pub(super) fn load(
+        read: &impl Read,
+        realm: &'a RealmId,
+        user: UserId,
+        caller: &'a Caller,
+    ) -> Result<Self, AbortError> {
         let network = network_prefix(caller.ip);
         let counters = [
             ThrottleCounter::load(read, realm, CounterKind::UserCodes, Some(&AttemptTarget::User(user)), &[])?,

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use raft_store_core::{Read as _, StoredRecord, Timestamp, Tx, TxDecision};
 
-use super::{DirectGrantRequest, DirectAuthentication, create_grant};
+use super::{DirectAuthentication, DirectGrantRequest, create_grant};
+use crate::access_blocker::AccessMethod;
 use crate::client::{AuthenticatedClient, GrantType};
 use crate::code::RedeemedGrant;
 use crate::grant::GrantError;
-use crate::access_blocker::AccessMethod;
 use crate::realm::Realms;
 use crate::session::Amr;
 use crate::signin::{self, CertificateSignInError};
@@ -56,16 +56,19 @@ pub fn redeem_certificate(
     if !client.record().allows_grant(GrantType::TokenExchange) {
         return reject(GrantError::from(IssueTokenError::GrantTypeNotAllowed(GrantType::TokenExchange)).into());
     }
-    let owner = match signin::find_certificate_owner(tx, &realm.key, presented.certificate, AccessMethod::CertificateGrant)? {
-        Ok(owner) => owner,
-        Err(error) => return reject(error.into()),
-    };
+    let owner =
+        match signin::find_certificate_owner(tx, &realm.key, presented.certificate, AccessMethod::CertificateGrant)? {
+            Ok(owner) => owner,
+            Err(error) => return reject(error.into()),
+        };
     let before = owner.row.clone();
     let owner = user::record_renewal(tx, owner, presented.certificate)?;
     let remaining = presented.expires_at.seconds().saturating_sub(tx.now().seconds()).max(1);
     let remaining = u32::try_from(remaining).unwrap_or(u32::MAX);
-    let request =
-        DirectGrantRequest { expires_in: Some(presented.request.expires_in.map_or(remaining, |requested| requested.min(remaining))), ..presented.request };
+    let request = DirectGrantRequest {
+        expires_in: Some(presented.request.expires_in.map_or(remaining, |requested| requested.min(remaining))),
+        ..presented.request
+    };
     let groups = match presented.fqans {
         Some(fqans) => Some(GroupLimit::new(voms::groups_in_proxy(tx, &realm.key, owner.key.1, fqans)?)),
         None => None,

@@ -12,7 +12,9 @@ mod tests;
 use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 
 pub use certificate::{CertificateGrantError, PresentedCertificate, redeem_certificate};
-pub use password::{PasswordAttemptError, PasswordGrantError, PresentedPassword, begin_password_attempt, redeem_password};
+pub use password::{
+    PasswordAttemptError, PasswordGrantError, PresentedPassword, begin_password_attempt, redeem_password,
+};
 
 use crate::audience::Audience;
 use crate::client::{AuthenticatedClient, GrantType};
@@ -67,12 +69,19 @@ fn create_grant(
     request: &DirectGrantRequest<'_>,
 ) -> Result<Result<RedeemedGrant, GrantError>, AbortError> {
     let DirectAuthentication { user, amr, grant, .. } = *authentication;
-    let preview =
-        PreviewRequest { client: client.stored(), user: Some(user), grant, scopes: request.scopes, expires_in: request.expires_in };
+    let preview = PreviewRequest {
+        client: client.stored(),
+        user: Some(user),
+        grant,
+        scopes: request.scopes,
+        expires_in: request.expires_in,
+    };
     let scopes: ScopeList = match token::preview_scopes(tx, realm, &preview)? {
-        Ok(scopes) => {
-            scopes.iter().filter(|scope| authentication.allows_refresh_token || scope.as_str() != "offline_access").cloned().collect()
-        }
+        Ok(scopes) => scopes
+            .iter()
+            .filter(|scope| authentication.allows_refresh_token || scope.as_str() != "offline_access")
+            .cloned()
+            .collect(),
         Err(error) => return Ok(Err(error.into())),
     };
     if scopes.is_empty() {
@@ -91,13 +100,25 @@ fn create_grant(
     };
     let groups = authentication.groups.as_ref();
     let token_request = FirstTokenRequest { grant, audience: request.audience, expires_in: request.expires_in, groups };
-    let FirstToken { permit, user, with_refresh_token } = match grant::authorize_first_token(tx, realm, client, (request.grant, &record), &token_request)? {
-        // The scopes may have come from policies for groups that the limit excludes.
-        Ok(first) if first.permit.scopes().is_empty() => return Ok(Err(GrantError::NoScope)),
-        Ok(first) => first,
-        Err(error) => return Ok(Err(error)),
+    let FirstToken { permit, user, with_refresh_token } =
+        match grant::authorize_first_token(tx, realm, client, (request.grant, &record), &token_request)? {
+            // The scopes may have come from policies for groups that the limit excludes.
+            Ok(first) if first.permit.scopes().is_empty() => return Ok(Err(GrantError::NoScope)),
+            Ok(first) => first,
+            Err(error) => return Ok(Err(error)),
+        };
+    let refresh = if with_refresh_token {
+        Some(refresh::create_family(tx, realm, client, request.grant, record.clone(), request.secret)?)
+    } else {
+        None
     };
-    let refresh =
-        if with_refresh_token { Some(refresh::create_family(tx, realm, client, request.grant, record.clone(), request.secret)?) } else { None };
-    Ok(Ok(RedeemedGrant { permit, refresh, grant: record, grant_id: request.grant, user, nonce: None, auth_time_requested: false }))
+    Ok(Ok(RedeemedGrant {
+        permit,
+        refresh,
+        grant: record,
+        grant_id: request.grant,
+        user,
+        nonce: None,
+        auth_time_requested: false,
+    }))
 }

@@ -2,15 +2,15 @@
 
 use raft_store_core::{StoredRecord, Tx, TxDecision};
 
-use super::{DirectGrantRequest, DirectAuthentication, create_grant};
+use super::{DirectAuthentication, DirectGrantRequest, create_grant};
 use crate::access::Caller;
+use crate::access_blocker::{AccessMethod, UserBlockedError};
 use crate::client::{AuthenticatedClient, GrantType};
 use crate::code::RedeemedGrant;
-use crate::grant::{InactiveGrantReason, GrantError};
-use crate::access_blocker::{UserBlockedError, AccessMethod};
+use crate::grant::{GrantError, InactiveGrantReason};
 use crate::realm::Realms;
 use crate::session::Amr;
-use crate::signin::{self, SignInAttempt, PasswordProof, AuthenticatedUser, PasswordSignInError, ThrottledError};
+use crate::signin::{self, AuthenticatedUser, PasswordProof, PasswordSignInError, SignInAttempt, ThrottledError};
 use crate::token::IssueTokenError;
 use crate::{TxResult, reject};
 
@@ -86,8 +86,13 @@ pub fn redeem_password(
         }
         Err(error) => return reject(error.into()),
     };
-    let authentication =
-        DirectAuthentication { user: user.key.1, amr: Amr::Password, grant: GrantType::Password, allows_refresh_token: true, groups: None };
+    let authentication = DirectAuthentication {
+        user: user.key.1,
+        amr: Amr::Password,
+        grant: GrantType::Password,
+        allows_refresh_token: true,
+        groups: None,
+    };
     let result = create_grant(tx, realm, client, &authentication, &presented.request)?;
     Ok(TxDecision::Commit(result.map_err(PasswordGrantError::from)))
 }

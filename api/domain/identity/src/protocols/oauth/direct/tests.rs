@@ -1,6 +1,6 @@
 use super::*;
-use crate::client::ClientPatch;
 use crate::access_blocker::AccessBlocker;
+use crate::client::ClientPatch;
 use crate::policy::{MatchingPolicy, PolicyRule, UserSelector};
 use crate::session::testing::set_active;
 use crate::signin::testing::{ANNA, HOME_IP, caller_from, correct_password_hash, setup};
@@ -19,17 +19,28 @@ fn add_client(fixture: &TestRealm, id: &str, grants: &[&str]) {
     fixture.add_client(id, SCOPES, ClientPatch { grant_types, ..ClientPatch::default() });
 }
 
-fn build_request<'a>(scopes: Option<&'a ScopeList>, audience: &'a Audience, expires_in: Option<u32>) -> DirectGrantRequest<'a> {
+fn build_request<'a>(
+    scopes: Option<&'a ScopeList>,
+    audience: &'a Audience,
+    expires_in: Option<u32>,
+) -> DirectGrantRequest<'a> {
     DirectGrantRequest { scopes, audience, expires_in, grant: GrantId([3; 16]), secret: &[4; 32] }
 }
 
-fn redeem_with_password(fixture: &TestRealm, client: &str, verified: bool, scope: &str) -> Result<RedeemedGrant, PasswordGrantError> {
+fn redeem_with_password(
+    fixture: &TestRealm,
+    client: &str,
+    verified: bool,
+    scope: &str,
+) -> Result<RedeemedGrant, PasswordGrantError> {
     let (realm, client) = (fixture.realm(), fixture.login(client).unwrap());
-    let attempt = fixture.transact(|tx| begin_password_attempt(tx, &realm, &client, "anna", &caller_from(HOME_IP))).unwrap();
+    let attempt =
+        fixture.transact(|tx| begin_password_attempt(tx, &realm, &client, "anna", &caller_from(HOME_IP))).unwrap();
     assert_eq!(attempt.hash(), correct_password_hash());
     let (scopes, audience) = (ScopeList::parse(scope).unwrap(), Audience::default());
     let proof = PasswordProof { verified, rehash: None };
-    let presented = PresentedPassword { attempt: &attempt, proof: &proof, request: build_request(Some(&scopes), &audience, None) };
+    let presented =
+        PresentedPassword { attempt: &attempt, proof: &proof, request: build_request(Some(&scopes), &audience, None) };
     fixture.transact(|tx| redeem_password(tx, &realm, &client, &presented))
 }
 
@@ -53,7 +64,8 @@ fn client_without_the_grant_type_cannot_try_a_password() {
     let fixture = setup();
     add_client(&fixture, "web", &["client_credentials"]);
     let (realm, client) = (fixture.realm(), fixture.login("web").unwrap());
-    let error = fixture.transact(|tx| begin_password_attempt(tx, &realm, &client, "anna", &caller_from(HOME_IP))).unwrap_err();
+    let error =
+        fixture.transact(|tx| begin_password_attempt(tx, &realm, &client, "anna", &caller_from(HOME_IP))).unwrap_err();
     assert_eq!(error, IssueTokenError::GrantTypeNotAllowed(GrantType::Password).into());
 }
 
@@ -126,9 +138,11 @@ fn groups_missing_from_a_proxy_grant_no_scopes_but_still_deny() {
     let issued = |held: Option<&[&str]>| {
         let held = held.map(|fqans| fqans.iter().map(|text| Fqan::parse(text).unwrap()).collect());
         let (realm, client, audience) = (fixture.realm(), fixture.login("cli").unwrap(), Audience::default());
-        let (ends, scopes) = (fixture.store.with_view(|view| Ok(view.now())).unwrap().plus_ms(600_000), scope_list(scopes));
+        let (ends, scopes) =
+            (fixture.store.with_view(|view| Ok(view.now())).unwrap().plus_ms(600_000), scope_list(scopes));
         let request = build_request(Some(&scopes), &audience, None);
-        let presented = PresentedCertificate { certificate: &identity, expires_at: ends, fqans: held.as_ref(), request };
+        let presented =
+            PresentedCertificate { certificate: &identity, expires_at: ends, fqans: held.as_ref(), request };
         let redeemed = fixture.transact(|tx| redeem_certificate(tx, &realm, &client, &presented));
         redeemed.unwrap().permit.scopes().to_string()
     };

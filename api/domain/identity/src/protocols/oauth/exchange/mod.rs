@@ -6,14 +6,14 @@
 //! client, with its subject, or by revocation.
 
 mod error;
-mod scope_check;
 pub mod policy;
 mod redeem;
+mod scope_check;
 mod subject_token;
 
 #[cfg(test)]
 mod tests;
 
 pub use error::ExchangeError;
-pub use scope_check::{ScopeCheckOutcome, explain};
 pub use redeem::{ExchangeOutcome, PresentedExchange, redeem};
+pub use scope_check::{ScopeCheckOutcome, explain};

@@ -3,8 +3,8 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
 use super::error::ExchangeError;
-use super::scope_check::{self, ScopeChecker};
 use super::policy::ExchangePolicy;
+use super::scope_check::{self, ScopeChecker};
 use super::subject_token::SubjectToken;
 use crate::audience::Audience;
 use crate::client::{AuthMethod, AuthenticatedClient, GrantType};
@@ -13,7 +13,9 @@ use crate::keys::KeyCache;
 use crate::realm::Realms;
 use crate::refresh::{self, RefreshToken};
 use crate::scope::{GrantedScopes, HeldScopes, Scope, ScopeList};
-use crate::token::{self, DelegatedSubject, IssueTokenRequest, ExchangedSubject, GrantId, IssueTokenError, TokenPermit};
+use crate::token::{
+    self, DelegatedSubject, ExchangedSubject, GrantId, IssueTokenError, IssueTokenRequest, TokenPermit,
+};
 use crate::{TxResult, reject};
 
 /// The scope that requests a refresh token.
@@ -94,10 +96,11 @@ pub fn redeem(
         Ok(policy) => policy,
         Err(error) => return reject(error),
     };
-    let (scopes, with_refresh_token) = match resolve_scopes(&realm.row.path_scopes, client, &subject, &policy, presented)? {
-        Ok(scopes) => scopes,
-        Err(error) => return reject(error),
-    };
+    let (scopes, with_refresh_token) =
+        match resolve_scopes(&realm.row.path_scopes, client, &subject, &policy, presented)? {
+            Ok(scopes) => scopes,
+            Err(error) => return reject(error),
+        };
     let (delegated, subject_grant) = (subject.subject(), subject.token.jti.grant);
     // The user's authentication time and methods stay the same, however often a token is exchanged.
     let (auth_time_ms, amr) = subject.token.authentication();
@@ -123,7 +126,8 @@ pub fn redeem(
         Err(issue_error) => return reject(issue_error.into()),
     };
     let user_name = subject.active.user.as_ref().map(|user| user.row.user_name.clone());
-    let outcome = |refresh| Ok(ExchangeOutcome { permit: permit.clone(), refresh, subject: delegated.clone(), user_name });
+    let outcome =
+        |refresh| Ok(ExchangeOutcome { permit: permit.clone(), refresh, subject: delegated.clone(), user_name });
     if !with_refresh_token {
         return Ok(TxDecision::NoWrite(outcome(None)));
     }
@@ -182,7 +186,8 @@ fn resolve_scopes(
         Ok(scopes) => scopes,
         Err(error) => return Ok(Err(error)),
     };
-    let with_refresh_token = presented.wants_refresh_token || scopes.iter().any(|scope| scope.as_str() == OFFLINE_ACCESS);
+    let with_refresh_token =
+        presented.wants_refresh_token || scopes.iter().any(|scope| scope.as_str() == OFFLINE_ACCESS);
     if with_refresh_token {
         if subject.active.client.key == client.stored().key {
             return Ok(Err(ExchangeError::OwnRefreshToken));

@@ -78,7 +78,14 @@ pub fn explain(
         Ok(policy) => policy.parse_scope_rules()?,
         Err(error) => return Ok(Err(error)),
     };
-    let (destination_scopes, origin_scopes, path_scopes) = (destination.row.scopes()?, origin.row.scopes()?, realm.row.path_scopes.as_slice());
-    let checker = ScopeChecker { destination: HeldScopes::new(&destination_scopes, path_scopes), origin: HeldScopes::new(&origin_scopes, path_scopes), subject_token: None, policy, path_scopes };
+    let (destination_scopes, origin_scopes, path_scopes) =
+        (destination.row.scopes()?, origin.row.scopes()?, realm.row.path_scopes.as_slice());
+    let checker = ScopeChecker {
+        destination: HeldScopes::new(&destination_scopes, path_scopes),
+        origin: HeldScopes::new(&origin_scopes, path_scopes),
+        subject_token: None,
+        policy,
+        path_scopes,
+    };
     Ok(Ok(scopes.iter().map(|scope| (scope.clone(), checker.check(scope).err())).collect()))
 }

@@ -7,7 +7,7 @@ use crate::client::AuthenticatedClient;
 use crate::keys::KeyCache;
 use crate::realm::Realms;
 use crate::scope::ScopeList;
-use crate::token::{self, DelegatedSubject, ActiveToken, MAX_ACTORS, VerifiedToken, parse_actors, effective_scopes};
+use crate::token::{self, ActiveToken, DelegatedSubject, MAX_ACTORS, VerifiedToken, effective_scopes, parse_actors};
 
 /// An active subject token.
 pub(super) struct SubjectToken {

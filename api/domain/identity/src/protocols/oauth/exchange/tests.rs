@@ -1,11 +1,11 @@
 use raft_store_core::Revision;
 use serde_json::{Value, json};
 
-use super::policy::{self, ExchangePolicyFields, ExchangePolicyId, ScopeRule, ClientSelector};
+use super::policy::{self, ClientSelector, ExchangePolicyFields, ExchangePolicyId, ScopeRule};
 use super::*;
 use crate::audience::Audience;
 use crate::client::{self, ClientPatch};
-use crate::grant::{InactiveGrantReason, GrantError};
+use crate::grant::{GrantError, InactiveGrantReason};
 use crate::ids::ClientId;
 use crate::policy::{MatchingPolicy, PolicyRule};
 use crate::refresh::{self, PresentedRefresh, RefreshGrantError};
@@ -29,7 +29,13 @@ impl std::ops::Deref for ExchangeFixture {
 
 fn policy_for_any_client(rule: PolicyRule) -> ExchangePolicyFields {
     let description = String::new();
-    ExchangePolicyFields { description, rule, origin: ClientSelector::Any, destination: ClientSelector::Any, scopes: Vec::new() }
+    ExchangePolicyFields {
+        description,
+        rule,
+        origin: ClientSelector::Any,
+        destination: ClientSelector::Any,
+        scopes: Vec::new(),
+    }
 }
 
 impl ExchangeFixture {
@@ -104,7 +110,8 @@ fn scope(text: &str) -> Scope {
 #[test]
 fn exchanged_token_has_the_same_user_and_the_service_as_actor() {
     let fixture = ExchangeFixture::with_permit_policy();
-    let exchanged = fixture.exchange(&fixture.issue_access_token("openid email storage.read:/"), "storage.read:/data").unwrap();
+    let exchanged =
+        fixture.exchange(&fixture.issue_access_token("openid email storage.read:/"), "storage.read:/data").unwrap();
     assert!(exchanged.refresh.is_none());
     let claims = fixture.claims(&exchanged.permit);
     assert_eq!(claims["sub"], uid(1).to_string());
@@ -164,7 +171,10 @@ fn unauthorized_exchanges_are_rejected() {
     let grant = client::GrantType::TokenExchange;
     assert_eq!(rejection("app", &subject, "openid"), IssueTokenError::GrantTypeNotAllowed(grant).into());
     assert_eq!(rejection("fts", &subject, "email"), ExchangeError::ScopeNotInSubjectToken(scope("email")));
-    assert_eq!(rejection("fts", &subject, "storage.read:/b"), ExchangeError::ScopeNotInSubjectToken(scope("storage.read:/b")));
+    assert_eq!(
+        rejection("fts", &subject, "storage.read:/b"),
+        ExchangeError::ScopeNotInSubjectToken(scope("storage.read:/b"))
+    );
     assert_eq!(rejection("fts", &subject, "scim:read"), ExchangeError::ScopeNotHeldByClient(scope("scim:read")));
     assert!(matches!(rejection("fts", "a.b.c", "openid"), ExchangeError::InvalidSubjectToken(_)));
     let id_token = fixture.issue_id_token(&fixture.permit("openid"), None, false);
@@ -175,12 +185,16 @@ fn unauthorized_exchanges_are_rejected() {
         ExchangeError::ScopeNotHeldByOrigin(scope("storage.modify:/")),
         "a client that may add scopes adds none that the first client could not have"
     );
-    let more = fixture.exchange_with("portal", &build_request(&subject, Some(&scope_list("email storage.read:/b")))).unwrap();
+    let more =
+        fixture.exchange_with("portal", &build_request(&subject, Some(&scope_list("email storage.read:/b")))).unwrap();
     assert_eq!(more.permit.scopes().to_string(), "email storage.read:/b");
     let own = fixture.issue_token("fts");
     assert_eq!(rejection("fts", &own, "offline_access"), ExchangeError::OwnRefreshToken);
     fixture.advance_seconds(4000);
-    assert_eq!(rejection("fts", &subject, "openid"), ExchangeError::SubjectInactive(token::InactiveTokenReason::Expired));
+    assert_eq!(
+        rejection("fts", &subject, "openid"),
+        ExchangeError::SubjectInactive(token::InactiveTokenReason::Expired)
+    );
 }
 
 #[test]
@@ -197,7 +211,9 @@ fn a_revoked_token_is_not_exchanged() {
 #[test]
 fn refresh_token_outlives_the_subject_token_but_not_the_user() {
     let fixture = ExchangeFixture::with_permit_policy();
-    let exchanged = fixture.exchange(&fixture.issue_access_token("openid storage.read:/"), "storage.read:/ offline_access").unwrap();
+    let exchanged = fixture
+        .exchange(&fixture.issue_access_token("openid storage.read:/"), "storage.read:/ offline_access")
+        .unwrap();
     let first = exchanged.refresh.unwrap();
     fixture.advance_seconds(100_000);
     let second = fixture.refresh(first.reveal()).unwrap();
@@ -211,13 +227,15 @@ fn refresh_token_outlives_the_subject_token_but_not_the_user() {
 #[test]
 fn users_see_and_revoke_services_that_exchanged_their_tokens() {
     let fixture = ExchangeFixture::with_permit_policy();
-    let (subject, scopes) = (fixture.issue_access_token("openid email storage.read:/"), scope_list("storage.read:/a offline_access"));
+    let (subject, scopes) =
+        (fixture.issue_access_token("openid email storage.read:/"), scope_list("storage.read:/a offline_access"));
     let exchange = |n| {
         let presented = PresentedExchange { grant: GrantId([n; 16]), ..build_request(&subject, Some(&scopes)) };
         fixture.exchange_with("fts", &presented).unwrap().refresh.unwrap()
     };
     let seen = || {
-        let all = fixture.store.with_view(|view| crate::consent::list_client_access(view, &vo(), uid(1))).unwrap().clients;
+        let all =
+            fixture.store.with_view(|view| crate::consent::list_client_access(view, &vo(), uid(1))).unwrap().clients;
         all.iter().map(|one| format!("{}: {}", one.client.key.1, one.scopes)).collect::<Vec<_>>()
     };
     let tokens = [exchange(1), exchange(2)];
@@ -239,7 +257,8 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
 #[test]
 fn exchanged_refresh_tokens_are_exempt_from_the_family_limit() {
     let fixture = ExchangeFixture::with_permit_policy();
-    let (subject, scopes) = (fixture.issue_access_token("openid storage.read:/"), scope_list("storage.read:/ offline_access"));
+    let (subject, scopes) =
+        (fixture.issue_access_token("openid storage.read:/"), scope_list("storage.read:/ offline_access"));
     let tokens = (0..=refresh::MAX_FAMILIES_PER_CLIENT).map(|n| {
         let grant = GrantId(u128::try_from(n).unwrap().to_be_bytes());
         let presented = PresentedExchange { grant, ..build_request(&subject, Some(&scopes)) };
@@ -312,9 +331,16 @@ fn most_specific_policy_decides_and_deny_wins_ties() {
     assert_eq!(outcome(), Ok(()));
     let denies = fixture.add_policy(&policy_for_any_client(PolicyRule::Deny));
     assert_eq!(outcome(), Err(ExchangeError::Denied(denies)));
-    fixture.add_policy(&ExchangePolicyFields { destination: ClientSelector::ByScope(scope("storage.read:/x")), ..policy_for_any_client(PolicyRule::Permit) });
+    fixture.add_policy(&ExchangePolicyFields {
+        destination: ClientSelector::ByScope(scope("storage.read:/x")),
+        ..policy_for_any_client(PolicyRule::Permit)
+    });
     assert_eq!(outcome(), Ok(()));
-    let closest = ExchangePolicyFields { origin: by_id("app"), destination: by_id("fts"), ..policy_for_any_client(PolicyRule::Permit) };
+    let closest = ExchangePolicyFields {
+        origin: by_id("app"),
+        destination: by_id("fts"),
+        ..policy_for_any_client(PolicyRule::Permit)
+    };
     let rule = |rule, matching, scope: &str| ScopeRule { rule, matching, scope: scope.into() };
     let permits = rule(PolicyRule::Permit, MatchingPolicy::Path, "storage.read:/");
     let scopes = vec![permits.clone(), rule(PolicyRule::Deny, MatchingPolicy::Equal, "storage.read:/a")];
@@ -332,7 +358,10 @@ fn rule_for_a_scope_applies_to_its_single_claim_scopes() {
     let fixture = ExchangeFixture::new();
     let subject = fixture.issue_access_token("openid email");
     let rule = |rule, matching, scope: &str| ScopeRule { rule, matching, scope: scope.into() };
-    let scopes = vec![rule(PolicyRule::Permit, MatchingPolicy::Regexp, ".*"), rule(PolicyRule::Deny, MatchingPolicy::Equal, "email")];
+    let scopes = vec![
+        rule(PolicyRule::Permit, MatchingPolicy::Regexp, ".*"),
+        rule(PolicyRule::Deny, MatchingPolicy::Equal, "email"),
+    ];
     let denies = fixture.add_policy(&ExchangePolicyFields { scopes, ..policy_for_any_client(PolicyRule::Permit) });
     let outcome =
         || fixture.exchange(&subject, "openid claim:email").map(|exchanged| exchanged.permit.scopes().to_string());
@@ -350,11 +379,15 @@ fn invalid_policy_is_rejected() {
         |fields: &ExchangePolicyFields| fixture.transact(|tx| policy::create(tx, &vo(), fields, &root())).unwrap_err();
     let unknown_client = ClientSelector::ById(id("nobody"));
     let text = |fields: ExchangePolicyFields| rejection(&fields).to_string();
-    assert_eq!(text(ExchangePolicyFields { origin: unknown_client, ..policy_for_any_client(PolicyRule::Deny) }), "no such client: nobody");
-    assert_eq!(text(policy_for_any_client(PolicyRule::Permit)), "exchange policy 1 says the same");
-    let rule = |scope: &str| ScopeRule { rule: PolicyRule::Permit, matching: MatchingPolicy::Regexp, scope: scope.into() };
+    assert_eq!(
+        text(ExchangePolicyFields { origin: unknown_client, ..policy_for_any_client(PolicyRule::Deny) }),
+        "no such client: nobody"
+    );
+    assert_eq!(text(policy_for_any_client(PolicyRule::Permit)), "exchange policy 1 is equivalent to this one");
+    let rule =
+        |scope: &str| ScopeRule { rule: PolicyRule::Permit, matching: MatchingPolicy::Regexp, scope: scope.into() };
     let bad = ExchangePolicyFields { scopes: vec![rule("a"), rule("(")], ..policy_for_any_client(PolicyRule::Permit) };
-    assert_eq!(text(bad), "scope 2: not a regular expression, or one that looks around or back");
+    assert_eq!(text(bad), "scope 2: invalid regular expression (look-around and backreferences are not supported)");
     let denies = ExchangePolicyFields { scopes: vec![rule("a")], ..policy_for_any_client(PolicyRule::Deny) };
     assert!(text(denies).starts_with("a policy that denies has no rules"));
     assert_ne!(fixture.revision(), Revision(0));
@@ -372,7 +405,8 @@ fn explanation_matches_the_actual_exchange() {
         })
     };
     assert_eq!(explained("openid").unwrap(), Err(ExchangeError::NoPolicy));
-    let rule = ScopeRule { rule: PolicyRule::Permit, matching: MatchingPolicy::Path, scope: "storage.read:/data".into() };
+    let rule =
+        ScopeRule { rule: PolicyRule::Permit, matching: MatchingPolicy::Path, scope: "storage.read:/data".into() };
     fixture.add_policy(&ExchangePolicyFields { scopes: vec![rule], ..policy_for_any_client(PolicyRule::Permit) });
     let subject = fixture.issue_access_token("openid offline_access email storage.read:/");
     for scope in ["storage.read:/data/a", "storage.read:/b", "profile", "storage.read:a"] {

@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 
 use super::record::{FamiliesOfUser, RefreshFamilies, RefreshFamily};
-use super::token::{RefreshToken, SECRET_LEN, TokenSecret, TagKey};
+use super::token::{RefreshToken, SECRET_LEN, TagKey, TokenSecret};
 use super::{MAX_FAMILIES, MAX_FAMILIES_PER_CLIENT};
 use crate::client::AuthenticatedClient;
 use crate::consent;

@@ -3,12 +3,12 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
 use serde_json::json;
 
-use super::validate::ActiveRefreshToken;
 use super::record::{FamiliesOfUser, RefreshFamilies};
+use super::validate::ActiveRefreshToken;
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
-use crate::ids::{RealmId, UserId};
 use crate::access_blocker::AccessMethod;
+use crate::domain_error::{ClassifiedError, ErrorClass};
+use crate::ids::{RealmId, UserId};
 use crate::token::{DelegatedSubject, GrantId};
 use crate::{TxResult, grant, reject};
 
@@ -37,13 +37,21 @@ pub(crate) fn validate_family(
 }
 
 /// Finds the active refresh token of a grant.
-pub(crate) fn find_by_grant(read: &impl Read, realm: &RealmId, id: GrantId) -> Result<Option<ActiveRefreshToken>, AbortError> {
+pub(crate) fn find_by_grant(
+    read: &impl Read,
+    realm: &RealmId,
+    id: GrantId,
+) -> Result<Option<ActiveRefreshToken>, AbortError> {
     let family = read.get::<RefreshFamilies>(&(realm.clone(), id))?;
     Ok(family.map(|family| validate_family(read, realm, family)).transpose()?.flatten())
 }
 
 /// Lists the active families that a user granted, excluding those from token exchange.
-pub(crate) fn list_for_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<ActiveRefreshToken>, AbortError> {
+pub(crate) fn list_for_user(
+    read: &impl Read,
+    realm: &RealmId,
+    user: UserId,
+) -> Result<Vec<ActiveRefreshToken>, AbortError> {
     let all = read.all::<FamiliesOfUser>(&(realm.clone(), user))?;
     all.into_iter().filter_map(|family| validate_family(read, realm, family).transpose()).collect()
 }
@@ -64,11 +72,20 @@ pub(crate) fn list(
 ///
 /// # Errors
 /// Inner: the refresh token does not exist.
-pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: GrantId, caller: &Caller) -> TxResult<(), RefreshTokenNotFoundError> {
+pub fn revoke_by_id(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    id: GrantId,
+    caller: &Caller,
+) -> TxResult<(), RefreshTokenNotFoundError> {
     let family = tx.get::<RefreshFamilies>(&(realm.clone(), id))?;
     let grant = family.as_ref().map(|family| family.row.grant()).transpose()?;
     let subject = grant.map(crate::grant::Grant::subject).transpose()?;
-    let permission = if let Some(DelegatedSubject::User(user)) = &subject { Permission::ManageSessions(*user) } else { Permission::Administer };
+    let permission = if let Some(DelegatedSubject::User(user)) = &subject {
+        Permission::ManageSessions(*user)
+    } else {
+        Permission::Administer
+    };
     let allowed = access::authorize(tx, realm, caller, permission)?;
     let (Some(grant), Some(subject)) = (grant, subject) else { return reject(RefreshTokenNotFoundError) };
     grant::revoke(tx, realm, id)?;

@@ -7,28 +7,28 @@
 
 mod create;
 mod manage;
-mod validate;
 mod record;
 mod redeem;
 mod revoke;
 mod token;
+mod validate;
 
 #[cfg(test)]
 mod tests;
 
 pub use manage::{MAX_PAGE, RefreshTokenNotFoundError, revoke_by_id};
-pub(crate) use validate::find_family;
-pub use validate::{ActiveRefreshToken, RefreshTokenError, validate};
 pub use record::{ExchangedByUser, ExchangedOfUser, FamiliesByUser, FamiliesOfUser, RefreshFamilies, RefreshFamily};
 pub use redeem::{PresentedRefresh, RefreshGrantError, RefreshOutcome, redeem};
 pub use revoke::{RefreshRevocationOutcome, revoke};
 pub use token::{RefreshToken, is_refresh_token};
+pub(crate) use validate::find_family;
+pub use validate::{ActiveRefreshToken, RefreshTokenError, validate};
 
 pub(crate) use create::create_family;
-pub(crate) use manage::{list, validate_family, list_for_user, find_by_grant};
-pub(crate) use validate::reissue_first_token;
+pub(crate) use manage::{find_by_grant, list, list_for_user, validate_family};
 pub(crate) use record::{EXCHANGED_SHARDS, purge};
 pub(crate) use token::derive_imported;
+pub(crate) use validate::reissue_first_token;
 
 /// How long a confidential client's replaced token still returns the same successor, in ms. This is as long as a client
 /// waits before it retries at another replica.

@@ -1,6 +1,8 @@
 //! The stored record of a refresh family.
 
-use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp, Tx};
+use raft_store_core::{
+    AbortError, ClusterLevel, Index, IndexId, Read, RecordSet, SetAccessPath, SetId, Table, TableId, Timestamp, Tx,
+};
 
 use crate::grant::Grant;
 use crate::ids::{RealmId, UserId};

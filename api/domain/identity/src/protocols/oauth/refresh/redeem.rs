@@ -3,18 +3,18 @@
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::validate::{RefreshTokenLookup, TokenPosition, find, is_in_grace_period};
 use super::record::{RefreshFamilies, RefreshFamily};
 use super::token::{RefreshToken, SECRET_LEN, TokenSecret};
-use crate::access::{WriteAccess, Caller};
+use super::validate::{RefreshTokenLookup, TokenPosition, find, is_in_grace_period};
+use crate::access::{Caller, WriteAccess};
+use crate::access_blocker::AccessMethod;
 use crate::audience::Audience;
 use crate::client::{AuthMethod, AuthenticatedClient, GrantType};
-use crate::grant::{self, GrantSubject, Grant, GrantError, GrantTokenRequest};
-use crate::access_blocker::AccessMethod;
+use crate::grant::{self, Grant, GrantError, GrantSubject, GrantTokenRequest};
 use crate::realm::Realms;
 use crate::scope::system::self_service_scope;
 use crate::scope::{HeldScopes, Scope, ScopeList, canonicalise, capability_set_group};
-use crate::token::{self, DelegatedSubject, GrantId, TokenPermit, PreviewRequest};
+use crate::token::{self, DelegatedSubject, GrantId, PreviewRequest, TokenPermit};
 use crate::{TxResult, reject};
 
 /// The parameters of a refresh request.
@@ -107,7 +107,8 @@ pub fn redeem(
         Ok((_, subject)) => subject,
         Err(reason) => return reject(GrantError::Inactive(reason).into()),
     };
-    let in_grace_period = lookup.position == TokenPosition::Previous && is_in_grace_period(tx, &lookup.family.row, client.method());
+    let in_grace_period =
+        lookup.position == TokenPosition::Previous && is_in_grace_period(tx, &lookup.family.row, client.method());
     if lookup.position != TokenPosition::Current && !in_grace_period {
         return handle_reuse(tx, realm, &lookup, &record, caller);
     }
@@ -117,7 +118,9 @@ pub fn redeem(
     };
     let outcome = |token| RefreshOutcome { permit, token, grant: record, grant_id: lookup.id, subject };
     if in_grace_period {
-        return Ok(TxDecision::NoWrite(Ok(outcome(lookup.to_token(&lookup.secret.derive_successor(&lookup.family.row.seed))))));
+        return Ok(TxDecision::NoWrite(Ok(outcome(
+            lookup.to_token(&lookup.secret.derive_successor(&lookup.family.row.seed)),
+        ))));
     }
     // Public clients never keep their token, because theft is only detected when a replaced token is reused (RFC 9700
     // §2.2.2).
@@ -166,7 +169,12 @@ fn handle_reuse(
 ) -> TxResult<RefreshOutcome, RefreshGrantError> {
     grant::revoke(tx, &realm.key, lookup.id)?;
     let changes = json!({"client": record.client_id, "user": record.subject()?.to_string()});
-    WriteAccess::from_verified_secret(&realm.key, caller).record_event(tx, "refresh.reuse", &lookup.id.to_string(), changes)?;
+    WriteAccess::from_verified_secret(&realm.key, caller).record_event(
+        tx,
+        "refresh.reuse",
+        &lookup.id.to_string(),
+        changes,
+    )?;
     Ok(TxDecision::Commit(Err(RefreshGrantError::Reused)))
 }
 
@@ -190,23 +198,32 @@ fn authorize_refresh(
     if scopes.is_empty() {
         return Ok(Err(RefreshGrantError::NoScope));
     }
-    let Some(audience) = record.narrow_audience(presented.audience) else { return Ok(Err(GrantError::AudienceNotGranted.into())) };
+    let Some(audience) = record.narrow_audience(presented.audience) else {
+        return Ok(Err(GrantError::AudienceNotGranted.into()));
+    };
     let grant = GrantType::RefreshToken;
     let expires_in = presented.expires_in;
     let request = GrantTokenRequest { grant, scopes: &scopes, audience: &audience, expires_in, groups: None };
-    Ok(grant::authorize_token(read, realm, client, (id, record), &request)?.map_err(|error| GrantError::from(error).into()))
+    Ok(grant::authorize_token(read, realm, client, (id, record), &request)?
+        .map_err(|error| GrantError::from(error).into()))
 }
 
 /// Returns the requested scopes, if all of them were granted. With `wlcg.groups`, any group may be requested by name,
 /// including optional ones, because the consent page says that the client learns all of the user's groups.
-fn narrow_scopes(granted: &ScopeList, requested: &ScopeList, path_scopes: &[String]) -> Result<ScopeList, RefreshGrantError> {
+fn narrow_scopes(
+    granted: &ScopeList,
+    requested: &ScopeList,
+    path_scopes: &[String],
+) -> Result<ScopeList, RefreshGrantError> {
     let granted = HeldScopes::new(granted, path_scopes);
     let narrow = |scope: &Scope| {
         let part = self_service_scope(scope.as_str()).and_then(|part| Scope::parse(part).ok());
         match canonicalise(scope, path_scopes) {
             Ok(scope) if granted.allows(&scope) => Ok(scope),
             // Clients keep requesting the full scope even if their user could only grant its self-service part.
-            _ => part.filter(|part| granted.allows(part)).ok_or_else(|| RefreshGrantError::ScopeNotGranted(scope.clone())),
+            _ => part
+                .filter(|part| granted.allows(part))
+                .ok_or_else(|| RefreshGrantError::ScopeNotGranted(scope.clone())),
         }
     };
     requested.iter().map(narrow).collect()
@@ -223,7 +240,8 @@ fn expand_capability_sets(
     let sets: ScopeList = requested.iter().filter(|scope| capability_set_group(scope).is_some()).cloned().collect();
     let (false, DelegatedSubject::User(user)) = (sets.is_empty(), record.subject()?) else { return Ok(requested) };
     let grant = GrantType::RefreshToken;
-    let preview = PreviewRequest { client: client.stored(), user: Some(user), grant, scopes: Some(&sets), expires_in: None };
+    let preview =
+        PreviewRequest { client: client.stored(), user: Some(user), grant, scopes: Some(&sets), expires_in: None };
     let (expanded, granted) = (token::preview_scopes(read, realm, &preview)?.unwrap_or_default(), record.scopes()?);
     let granted = HeldScopes::new(&granted, &realm.row.path_scopes);
     Ok(requested.iter().chain(expanded.iter().filter(|scope| granted.allows(scope))).cloned().collect())

@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Tx, TxDecision};
 use serde_json::json;
 
 use super::validate::find;
-use crate::access::{WriteAccess, Caller};
+use crate::access::{Caller, WriteAccess};
 use crate::grant;
 use crate::ids::{ClientId, RealmId};
 
@@ -31,7 +31,9 @@ pub fn revoke(
     caller: &Caller,
 ) -> Result<TxDecision<RefreshRevocationOutcome>, AbortError> {
     let allowed = WriteAccess::from_verified_secret(realm, caller);
-    let Some(lookup) = find(tx, realm, token)? else { return Ok(TxDecision::NoWrite(RefreshRevocationOutcome::Unknown)) };
+    let Some(lookup) = find(tx, realm, token)? else {
+        return Ok(TxDecision::NoWrite(RefreshRevocationOutcome::Unknown));
+    };
     let grant = lookup.family.row.grant()?;
     if grant.client_id != client.as_str() {
         return Ok(TxDecision::NoWrite(RefreshRevocationOutcome::ClientMismatch));

@@ -3,13 +3,13 @@
 use serde_json::json;
 
 use super::*;
+use crate::access_blocker::{AccessBlocker, UserBlockedError};
 use crate::authorize::AuthorizeDecision;
 use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, decode_claims, query_parameter};
 use crate::client::ClientPatch;
 use crate::consent::ConsentDuration;
-use crate::grant::{InactiveGrantReason, GrantError};
+use crate::grant::{GrantError, InactiveGrantReason};
 use crate::ids::RealmId;
-use crate::access_blocker::{AccessBlocker, UserBlockedError};
 use crate::session::testing::set_active;
 use crate::testing::{id, root, vo};
 use crate::token::{GrantId, IssueTokenError};
@@ -34,7 +34,10 @@ fn a_refresh_replaces_the_token() {
     assert_eq!(validate_token(&flow, &first), Ok(()));
     let second = flow.refresh("web", &first).unwrap();
     assert_ne!(first, second);
-    assert_eq!((validate_token(&flow, &first), validate_token(&flow, &second)), (Err(RefreshTokenError::Replaced), Ok(())));
+    assert_eq!(
+        (validate_token(&flow, &first), validate_token(&flow, &second)),
+        (Err(RefreshTokenError::Replaced), Ok(()))
+    );
     assert!(!flow.fixture.state_contains(second.as_bytes()), "a token is kept as a hash");
     let refreshed = flow.refresh_with("web", &second, None, &[]).unwrap();
     assert_eq!(refreshed.permit.scopes().to_string(), "openid profile offline_access");
@@ -143,9 +146,13 @@ fn grant_of_all_groups_allows_each_group_by_name() {
         assert!(matches!(error, RefreshGrantError::ScopeNotGranted(_)), "{requested}: {error}");
     }
     flow.patch_client("web", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
-    for (token, requested) in [(&all, named), (&all, "wlcg.groups:/cms wlcg.groups"), (&all, "wlcg.groups"), (&one, named)]
+    for (token, requested) in
+        [(&all, named), (&all, "wlcg.groups:/cms wlcg.groups"), (&all, "wlcg.groups"), (&one, named)]
     {
-        assert_eq!(flow.refresh_with("web", token, Some(requested), &[]).unwrap().permit.scopes().to_string(), requested);
+        assert_eq!(
+            flow.refresh_with("web", token, Some(requested), &[]).unwrap().permit.scopes().to_string(),
+            requested
+        );
     }
 }
 
@@ -208,7 +215,8 @@ fn scope_and_audience_are_narrowed_and_never_widened() {
     let query = format!("{WEB_QUERY}&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example")
         .replace("profile", "storage.read:/data");
     let token = flow.redeem(&flow.issue_code(&query)).unwrap().refresh.unwrap().reveal().to_owned();
-    let scope = |requested| flow.refresh_with("web", &token, Some(requested), &[]).map(|done| done.permit.scopes().to_string());
+    let scope =
+        |requested| flow.refresh_with("web", &token, Some(requested), &[]).map(|done| done.permit.scopes().to_string());
     // The client keeps its token, so that all cases below can use the same one.
     flow.patch_client("web", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
     assert_eq!(scope("openid").unwrap(), "openid");
@@ -246,7 +254,10 @@ fn client_without_the_grant_type_cannot_refresh() {
     let only_codes = Some(vec!["authorization_code".to_owned()]);
     flow.patch_client("web", &ClientPatch { grant_types: only_codes, ..ClientPatch::default() });
     let error = flow.refresh("web", &token).unwrap_err();
-    assert!(matches!(error, RefreshGrantError::Grant(GrantError::Issue(IssueTokenError::GrantTypeNotAllowed(_)))), "{error}");
+    assert!(
+        matches!(error, RefreshGrantError::Grant(GrantError::Issue(IssueTokenError::GrantTypeNotAllowed(_)))),
+        "{error}"
+    );
 }
 
 #[test]
@@ -263,7 +274,10 @@ fn family_is_invalid_once_its_grant_is() {
             },
             InactiveGrantReason::UserRevoked,
         ),
-        (|flow| flow.fixture.transact(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap(), InactiveGrantReason::UserNotFound),
+        (
+            |flow| flow.fixture.transact(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap(),
+            InactiveGrantReason::UserNotFound,
+        ),
         (|flow| flow.revoke_consent("web"), InactiveGrantReason::ConsentRevoked),
     ];
     for (kill, reason) in cases {
@@ -309,7 +323,8 @@ fn revocation_covers_the_family_and_its_access_tokens() {
 fn oldest_family_is_evicted_at_the_limit() {
     let flow = FlowFixture::new();
     let oldest = flow.issue_refresh_token("web");
-    let record = flow.fixture.store.with_view(|view| validate(view, &vo(), &oldest)).unwrap().unwrap().family.row.grant.unwrap();
+    let record =
+        flow.fixture.store.with_view(|view| validate(view, &vo(), &oldest)).unwrap().unwrap().family.row.grant.unwrap();
     let (realm, client) = (flow.fixture.realm(), flow.authenticate_client("web"));
     flow.fixture.advance_seconds(1);
     let seed = |n: u8| {
@@ -323,7 +338,11 @@ fn oldest_family_is_evicted_at_the_limit() {
     }
     assert_eq!(validate_token(&flow, &oldest), Ok(()));
     let newest = flow.issue_refresh_token("app");
-    assert_eq!((validate_token(&flow, &oldest), validate_token(&flow, &newest)), (Ok(()), Ok(())), "another client's is not counted");
+    assert_eq!(
+        (validate_token(&flow, &oldest), validate_token(&flow, &newest)),
+        (Ok(()), Ok(())),
+        "another client's is not counted"
+    );
     seed(99);
     assert_eq!(count_families(&flow), MAX_FAMILIES_PER_CLIENT + 1);
     assert_eq!(validate_token(&flow, &oldest), Err(RefreshTokenError::NotFound));
@@ -333,7 +352,8 @@ fn oldest_family_is_evicted_at_the_limit() {
 #[test]
 fn concurrent_refreshes_conflict() {
     let flow = FlowFixture::new();
-    let (token, realm, client) = (flow.issue_refresh_token("app"), flow.fixture.realm(), flow.authenticate_client("app"));
+    let (token, realm, client) =
+        (flow.issue_refresh_token("app"), flow.fixture.realm(), flow.authenticate_client("app"));
     let audience = crate::audience::Audience::default();
     let presented =
         PresentedRefresh { token: &token, scopes: None, audience: &audience, expires_in: None, seed: &[5; 32] };

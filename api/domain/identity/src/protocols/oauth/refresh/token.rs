@@ -72,7 +72,11 @@ fn is_imported(text: &str) -> bool {
 }
 
 /// Derives the grant ID and the stored hash of an imported token from the SHA-256 hash of its text.
-pub(crate) fn derive_imported(read: &impl Read, realm: &RealmId, digest: &[u8; 32]) -> Result<(GrantId, Vec<u8>), AbortError> {
+pub(crate) fn derive_imported(
+    read: &impl Read,
+    realm: &RealmId,
+    digest: &[u8; 32],
+) -> Result<(GrantId, Vec<u8>), AbortError> {
     let (id, secret) = TagKey::load(read, realm)?.derive_imported(digest);
     Ok((id, secret.hash()))
 }

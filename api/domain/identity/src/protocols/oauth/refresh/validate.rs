@@ -4,11 +4,11 @@ use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::GRACE_MS;
 use super::record::{RefreshFamilies, RefreshFamily};
-use super::token::{RefreshToken, SECRET_LEN, TokenSecret, TagKey};
+use super::token::{RefreshToken, SECRET_LEN, TagKey, TokenSecret};
+use crate::access_blocker::AccessMethod;
 use crate::client::{AuthMethod, Clients};
 use crate::grant::{self, GrantSubject, InactiveGrantReason};
 use crate::ids::RealmId;
-use crate::access_blocker::AccessMethod;
 use crate::token::GrantId;
 
 /// The reason a refresh token is invalid. It is used for logging, and for the one case that clients may learn.
@@ -108,7 +108,11 @@ pub(crate) fn reissue_first_token(
 ///
 /// # Errors
 /// Inner: see [`RefreshTokenError`]. Outer: when storage fails, or this node is sealed.
-pub fn validate(read: &impl Read, realm: &RealmId, token: &str) -> Result<Result<ActiveRefreshToken, RefreshTokenError>, AbortError> {
+pub fn validate(
+    read: &impl Read,
+    realm: &RealmId,
+    token: &str,
+) -> Result<Result<ActiveRefreshToken, RefreshTokenError>, AbortError> {
     let Some(lookup) = find(read, realm, token)? else { return Ok(Err(RefreshTokenError::NotFound)) };
     if lookup.position != TokenPosition::Current {
         return Ok(Err(RefreshTokenError::Replaced));

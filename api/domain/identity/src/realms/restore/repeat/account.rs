@@ -7,7 +7,7 @@ use crate::ids::{RealmId, UserId};
 use crate::password::Passwords;
 use crate::restore::kind::RevocationKind;
 use crate::restore::revocation::Revocation;
-use crate::user::{self, UserStatus, User, UserNotBefore, Users, is_active};
+use crate::user::{self, User, UserNotBefore, UserStatus, Users, is_active};
 
 /// Repeats a revocation for a user. `last` is `None` if the credentials of the last state must not be copied.
 pub(super) fn repeat(
@@ -70,7 +70,9 @@ pub(super) fn repeat(
 /// point.
 fn copy_factors(tx: &mut Tx<'_>, last: &impl Read, key: (RealmId, UserId)) -> Result<bool, AbortError> {
     let newest = factor::get(last, &key.0, key.1)?;
-    if !factor::is_available(tx) || user::get(last, &key.0, key.1)?.is_none() || newest == factor::get(tx, &key.0, key.1)?
+    if !factor::is_available(tx)
+        || user::get(last, &key.0, key.1)?.is_none()
+        || newest == factor::get(tx, &key.0, key.1)?
     {
         return Ok(false);
     }

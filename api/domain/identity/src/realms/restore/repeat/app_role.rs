@@ -13,7 +13,9 @@ pub(in crate::realms::restore) fn is_deleted(
     realm: &RealmId,
     role: &RoleName,
 ) -> Result<bool, AbortError> {
-    let Some(born) = CatalogueCache::new(read, realm).find_role(role)?.map(|role| role.created_revision) else { return Ok(false) };
+    let Some(born) = CatalogueCache::new(read, realm).find_role(role)?.map(|role| role.created_revision) else {
+        return Ok(false);
+    };
     Ok(CatalogueCache::new(last, realm).find_live_role(role, born)?.is_none())
 }
 
@@ -25,7 +27,9 @@ pub(in crate::realms::restore) fn lost_includes(
     role: &RoleName,
 ) -> Result<Vec<String>, AbortError> {
     let Some(old) = CatalogueCache::new(read, realm).find_role(role)?.cloned() else { return Ok(Vec::new()) };
-    let Some(new) = CatalogueCache::new(last, realm).find_live_role(role, old.created_revision)?.cloned() else { return Ok(Vec::new()) };
+    let Some(new) = CatalogueCache::new(last, realm).find_live_role(role, old.created_revision)?.cloned() else {
+        return Ok(Vec::new());
+    };
     let lost = old.includes.into_iter().filter(|(name, born)| new.includes.get(name) != Some(born));
     Ok(lost.map(|(name, _)| name).collect())
 }
@@ -63,5 +67,9 @@ pub(super) fn remove_includes(
 
 /// Returns the names of the roles that a role includes, for the audit event.
 pub(super) fn list_includes(read: &impl Read, realm: &RealmId, role: &RoleName) -> Result<Vec<String>, AbortError> {
-    Ok(CatalogueCache::new(read, realm).find_role(role)?.iter().flat_map(|role| role.includes.keys().cloned()).collect())
+    Ok(CatalogueCache::new(read, realm)
+        .find_role(role)?
+        .iter()
+        .flat_map(|role| role.includes.keys().cloned())
+        .collect())
 }

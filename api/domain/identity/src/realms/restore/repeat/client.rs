@@ -25,7 +25,9 @@ pub(super) fn repeat(
             row.status_changed_by = revocation.author.to_string();
         }
         // A deleted client may have a successor of the same id.
-        (RevocationKind::ClientSecret | RevocationKind::ClientDeletion, Some(last)) => copy_credentials(&mut row, last.row)?,
+        (RevocationKind::ClientSecret | RevocationKind::ClientDeletion, Some(last)) => {
+            copy_credentials(&mut row, last.row)?
+        }
         (RevocationKind::ClientSecret, None) => {
             let token_endpoint_auth_method = row.token_endpoint_auth_method;
             copy_credentials(&mut row, Client { token_endpoint_auth_method, ..Client::default() })?;

@@ -15,8 +15,8 @@ pub(in crate::realms::restore) fn removals_to_repeat(
     removal: &(UserId, Vec<GroupId>),
 ) -> Result<Vec<GroupId>, AbortError> {
     let removed = lost_memberships(read, last, realm, removal)?;
-    let has_role =
-        role::is_any_granted_to(read, realm, &removed)? || !app_role::effective::assigned_to_groups(read, realm, &removed)?.is_empty();
+    let has_role = role::is_any_granted_to(read, realm, &removed)?
+        || !app_role::effective::assigned_to_groups(read, realm, &removed)?.is_empty();
     Ok(if has_role { removed } else { Vec::new() })
 }
 

@@ -1,16 +1,16 @@
 //! Repeats, in the state at the restore point, the revocations that were made after it.
 
+mod account;
 mod app_role;
 mod client;
 mod group;
-mod account;
 
 use raft_store_core::{AbortError, AuditChain, Read, Tx};
 use serde_json::json;
 
 use super::kind::RevocationKind;
+use super::revocation::{Revocation, RevocationTarget};
 use super::signing_keys;
-use super::revocation::{RevocationTarget, Revocation};
 use crate::access::Caller;
 use crate::app_role::{RoleAssignment, RoleAssignments};
 use crate::client::registration;
@@ -25,9 +25,9 @@ use crate::token::revoked::RevokedTokens;
 use crate::user::UserNotBefore;
 use crate::{audit, event, grant, user};
 
+pub(super) use account::has_lost_identity;
 pub(super) use app_role::{is_deleted as is_role_deleted, lost_includes};
 pub(super) use group::removals_to_repeat;
-pub(super) use account::has_lost_identity;
 
 /// Repeats one revocation and returns whether it changed anything. It changes nothing if the user, client or realm does
 /// not exist at the restore point. New passwords and secrets are copied from `last` unchanged and still sealed, so that
@@ -84,7 +84,8 @@ pub(super) fn repeat_revocation_with(
             RevocationTarget::Manager(target) => vec![("user", json!(target.1.to_string()))],
             RevocationTarget::Owner(target) => vec![("owner", json!(target.0.to_string()))],
             RevocationTarget::RoleDefinition(role) if revocation.kind == RevocationKind::AppRoleIncludes => {
-                let realm = RealmId::parse(&revocation.realm).map_err(|_| AbortError::corrupt("realm of an audit event"))?;
+                let realm =
+                    RealmId::parse(&revocation.realm).map_err(|_| AbortError::corrupt("realm of an audit event"))?;
                 vec![("includes", json!(app_role::list_includes(tx, &realm, role)?))]
             }
             _ if revocation.kind == RevocationKind::EndTime => vec![("end_time_ms", json!(revocation.end_ms))],
@@ -154,7 +155,8 @@ fn repeat_in_realm(
             if ends_ms <= tx.now().0 {
                 return tx.delete::<RoleAssignments>(&key);
             }
-            let later = tx.get::<RoleAssignments>(&key)?.filter(|held| held.row.ends_ms == 0 || ends_ms < held.row.ends_ms);
+            let later =
+                tx.get::<RoleAssignments>(&key)?.filter(|held| held.row.ends_ms == 0 || ends_ms < held.row.ends_ms);
             let Some(held) = later else { return Ok(false) };
             // Cannot fail with `Taken`: the table has no unique index.
             let _ = tx.put::<RoleAssignments>(key, RoleAssignment { ends_ms, ..held.row })?;
@@ -162,7 +164,9 @@ fn repeat_in_realm(
         }
         RevocationTarget::Member(target) => group::remove_memberships(tx, last, realm, target),
         RevocationTarget::Manager(target) => tx.delete::<GroupManagers>(&(realm.clone(), target.0, target.1)),
-        RevocationTarget::RoleDefinition(role) if revocation.kind == RevocationKind::AppRoleDeletion => app_role::delete(tx, realm, role),
+        RevocationTarget::RoleDefinition(role) if revocation.kind == RevocationKind::AppRoleDeletion => {
+            app_role::delete(tx, realm, role)
+        }
         RevocationTarget::RoleDefinition(role) => app_role::remove_includes(tx, last, realm, role),
         RevocationTarget::Invitation(id) => tx.delete::<Invitations>(&(realm.clone(), *id)),
         RevocationTarget::Owner(target) => {

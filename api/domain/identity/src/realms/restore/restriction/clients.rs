@@ -1,6 +1,6 @@
 //! Changes of clients that narrow access.
 
-use super::{StateComparison, ComparisonResult, AccessReduction, join_applicable};
+use super::{AccessReduction, ComparisonResult, StateComparison, join_applicable};
 use crate::client::{Client, Clients};
 use crate::restore::diff::RowChange;
 use crate::restore::kind::RevocationKind;
@@ -21,7 +21,11 @@ macro_rules! declare {
 }
 woad_settings::client_fields!(declare);
 
-fn describe_removed<'a>(description: &str, before: impl IntoIterator<Item = &'a str>, after: &[&str]) -> (bool, String) {
+fn describe_removed<'a>(
+    description: &str,
+    before: impl IntoIterator<Item = &'a str>,
+    after: &[&str],
+) -> (bool, String) {
     let removed: Vec<&str> = before.into_iter().filter(|entry| !after.contains(entry)).collect();
     (!removed.is_empty(), format!("{description} removed: {}", removed.join(" ")))
 }
@@ -52,7 +56,11 @@ fn describe_changes(before: &Client, after: &Client) -> Option<String> {
     fields.retain(|(differs, name)| *differs && !NOT_COMPARED.contains(name));
     let names: Vec<&str> = fields.iter().map(|(_, name)| *name).collect();
     join_applicable([
-        describe_removed("scopes", before.scope.split_whitespace(), &after.scope.split_whitespace().collect::<Vec<_>>()),
+        describe_removed(
+            "scopes",
+            before.scope.split_whitespace(),
+            &after.scope.split_whitespace().collect::<Vec<_>>(),
+        ),
         describe_removed("redirect URIs", redirect_uris(before), &redirect_uris(after)),
         (!names.is_empty(), format!("changed: {}", names.join(", "))),
     ])

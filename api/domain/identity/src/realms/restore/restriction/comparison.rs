@@ -105,6 +105,12 @@ impl<'a> StateComparison<'a> {
             _ => None,
         };
         let realm = realm.map(ToString::to_string).unwrap_or_default();
-        Ok(Some(Restriction { realm, table, user, extract_scope, change: text::to_single_line(&change, MAX_CHANGE_CHARS) }))
+        Ok(Some(Restriction {
+            realm,
+            table,
+            user,
+            extract_scope,
+            change: text::to_single_line(&change, MAX_CHANGE_CHARS),
+        }))
     }
 }

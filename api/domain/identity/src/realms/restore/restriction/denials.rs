@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use raft_store_core::{AbortError, Read as _, StoredRecord, View};
 
 use crate::ids::GroupId;
-use crate::policy::{RealmPolicies, PolicyRule};
+use crate::policy::{PolicyRule, RealmPolicies};
 use crate::policy_set::{PolicyFiles, PolicySets, PolicyVersions};
 use crate::realm::Realms;
 

@@ -2,8 +2,8 @@
 
 use raft_store_core::{AbortError, Read as _};
 
-use super::{StateComparison, ComparisonResult, ExtractScope, AccessReduction, join_applicable, change_verb};
-use crate::app_role::{RoleAssignments, CatalogueCache, RoleProposals, RoleCatalogues, RoleName, effective};
+use super::{AccessReduction, ComparisonResult, ExtractScope, StateComparison, change_verb, join_applicable};
+use crate::app_role::{CatalogueCache, RoleAssignments, RoleCatalogues, RoleName, RoleProposals, effective};
 use crate::group::{self, Groups, Memberships};
 use crate::group_request::{GroupRequestState, GroupRequests};
 use crate::ids::{ClientId, GroupId, RealmId};
@@ -34,7 +34,9 @@ pub(crate) fn compare_group(states: &StateComparison<'_>, change: &RowChange<Gro
 /// Returns whether a policy that can deny refers to a role, or to a role that it includes.
 fn is_denying_role(states: &StateComparison<'_>, realm: &RealmId, role: &RoleName) -> Result<bool, AbortError> {
     let mut catalogues = CatalogueCache::new(states.past, realm);
-    let (Some(denials), Some(born)) = (states.denials(realm), catalogues.find_role(role)?.map(|role| role.created_revision)) else {
+    let (Some(denials), Some(born)) =
+        (states.denials(realm), catalogues.find_role(role)?.map(|role| role.created_revision))
+    else {
         return Ok(false);
     };
     Ok(catalogues.expand(role, born, &|_| true)?.iter().any(|role| denials.mentions(role.name())))
@@ -87,7 +89,10 @@ pub(crate) fn compare_membership(states: &StateComparison<'_>, change: &RowChang
     Ok(Some(AccessReduction::for_user(*user, description).with_scope(ExtractScope::Memberships(vec![*group]))))
 }
 
-pub(crate) fn compare_organisation(states: &StateComparison<'_>, change: &RowChange<Organisations>) -> ComparisonResult {
+pub(crate) fn compare_organisation(
+    states: &StateComparison<'_>,
+    change: &RowChange<Organisations>,
+) -> ComparisonResult {
     let routing = |row: &Organisation| (row.domains.clone(), row.source.clone());
     let (before, after) = (change.before.as_ref().map(routing), change.after.as_ref().map(routing));
     let Some(verb) = change_verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some()) else { return Ok(None) };
@@ -96,7 +101,10 @@ pub(crate) fn compare_organisation(states: &StateComparison<'_>, change: &RowCha
 
 /// Finds a later start of a role, and a new role that denies access. Revoked roles and earlier end dates are repeated
 /// instead.
-pub(crate) fn compare_assignment(states: &StateComparison<'_>, change: &RowChange<RoleAssignments>) -> ComparisonResult {
+pub(crate) fn compare_assignment(
+    states: &StateComparison<'_>,
+    change: &RowChange<RoleAssignments>,
+) -> ComparisonResult {
     let ((realm, holder, role), now) = (&change.key, states.last.now().0);
     let description = match (&change.before, &change.after) {
         (Some(before), Some(after)) if is_shorter((before.starts_ms, 0), (after.starts_ms, 0), now) => {
@@ -117,7 +125,12 @@ pub(crate) fn compare_assignment(states: &StateComparison<'_>, change: &RowChang
     reduction_for_holder(states, realm, *holder, description)
 }
 
-fn reduction_for_holder(states: &StateComparison<'_>, realm: &RealmId, holder: RoleHolder, description: String) -> ComparisonResult {
+fn reduction_for_holder(
+    states: &StateComparison<'_>,
+    realm: &RealmId,
+    holder: RoleHolder,
+    description: String,
+) -> ComparisonResult {
     Ok(match holder {
         RoleHolder::User(id) => Some(AccessReduction::for_user(id, description)),
         RoleHolder::Group(id) if states.has_group(realm, id)? => {
@@ -135,7 +148,12 @@ pub(crate) fn compare_proposal(states: &StateComparison<'_>, change: &RowChange<
     if before.expires_ms <= states.last.now().0 || states.last.get::<RoleAssignments>(&change.key)?.is_some() {
         return Ok(None);
     }
-    reduction_for_holder(states, realm, *holder, format!("the proposal of {role} was rejected, or the role revoked again"))
+    reduction_for_holder(
+        states,
+        realm,
+        *holder,
+        format!("the proposal of {role} was rejected, or the role revoked again"),
+    )
 }
 
 /// Finds a rejected request to join a group, which is pending again after the restore.
@@ -160,11 +178,17 @@ pub(crate) fn compare_catalogue(states: &StateComparison<'_>, change: &RowChange
     let mut parts = Vec::new();
     for (name, old) in &before.roles {
         let role = RoleName::from_stored(application, name);
-        let Some(new) =
-            change.after.as_ref().and_then(|after| after.roles.get(name)).filter(|new| new.created_revision == old.created_revision)
+        let Some(new) = change
+            .after
+            .as_ref()
+            .and_then(|after| after.roles.get(name))
+            .filter(|new| new.created_revision == old.created_revision)
         else {
             let object = RevocationTarget::RoleDefinition(Box::new(role.clone()));
-            parts.push((!states.is_revoked(RevocationKind::AppRoleDeletion, realm, &object), format!("{role} was deleted")));
+            parts.push((
+                !states.is_revoked(RevocationKind::AppRoleDeletion, realm, &object),
+                format!("{role} was deleted"),
+            ));
             continue;
         };
         parts.push((new.needs_approval && !old.needs_approval, format!("{role} needs approval")));

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use raft_store_core::{AbortError, Read as _, View};
 use serde_json::Value;
 
-use super::{StateComparison, DELETED_HEADING, ExtractScope, LEFT_OUT_HEADING, AccessReduction, Restriction};
+use super::{AccessReduction, DELETED_HEADING, ExtractScope, LEFT_OUT_HEADING, Restriction, StateComparison};
 use crate::app_role::RoleName;
 use crate::event::AuditEventBody;
 use crate::group::Memberships;
@@ -101,8 +101,11 @@ impl AuditedChange {
                 let member = event.changes.get("user").and_then(Value::as_str).and_then(user);
                 let name = GroupId::parse(object).ok().map(|id| group::full_name(past, realm, id)).transpose()?;
                 let name = name.flatten().unwrap_or_else(|| "a later group".to_owned());
-                let verb =
-                    if event_name == "group.remove_member" { "removed from" } else { "added to, or given other dates in," };
+                let verb = if event_name == "group.remove_member" {
+                    "removed from"
+                } else {
+                    "added to, or given other dates in,"
+                };
                 (member, MEMBERSHIPS_TOPIC, format!("{verb} {name}"))
             }
             event_name => match REALM_TOPICS.into_iter().find(|(prefix, _)| event_name.starts_with(prefix)) {
@@ -116,11 +119,20 @@ impl AuditedChange {
         Ok(subject_exists(past, realm, &subject)?.then_some(Self { subject, topic, description, group, is_removal }))
     }
 
-    fn extract_scope(&self, states: &StateComparison<'_>, realm: &RealmId, user: UserId) -> Result<ExtractScope, AbortError> {
+    fn extract_scope(
+        &self,
+        states: &StateComparison<'_>,
+        realm: &RealmId,
+        user: UserId,
+    ) -> Result<ExtractScope, AbortError> {
         let Some(changed) = self.group else {
             // `removed_credentials` reports the identities that a deleted user loses.
             let is_reported = self.description == IDENTITIES_CHANGED && !states.has_user(realm, user)?;
-            return Ok(if self.topic == FACTORS_TOPIC || is_reported { ExtractScope::Nothing } else { ExtractScope::User });
+            return Ok(if self.topic == FACTORS_TOPIC || is_reported {
+                ExtractScope::Nothing
+            } else {
+                ExtractScope::User
+            });
         };
         let mut groups = Vec::new();
         for membership in group::list_memberships(states.past, realm, user)? {
@@ -166,7 +178,9 @@ type ChangeHistory = Vec<(Arc<str>, AuditedChange)>;
 
 /// The changes after the restore point, by realm, subject and topic.
 #[derive(Clone, Debug, Default)]
-pub(in crate::realms::restore) struct ChangeHistories(BTreeMap<(RealmId, RevocationTarget, &'static str), ChangeHistory>);
+pub(in crate::realms::restore) struct ChangeHistories(
+    BTreeMap<(RealmId, RevocationTarget, &'static str), ChangeHistory>,
+);
 
 impl ChangeHistories {
     pub(in crate::realms::restore) fn add(&mut self, realm: &RealmId, author: Arc<str>, change: AuditedChange) {

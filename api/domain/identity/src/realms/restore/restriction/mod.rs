@@ -104,7 +104,10 @@ fn change_verb<R: PartialEq>(before: Option<&R>, after: Option<&R>) -> Option<&'
 }
 
 /// Lists the revocations that are not repeated because their author was left out.
-pub(super) fn list_left_out(states: &StateComparison<'_>, revocations: &Revocations) -> Result<Vec<Restriction>, AbortError> {
+pub(super) fn list_left_out(
+    states: &StateComparison<'_>,
+    revocations: &Revocations,
+) -> Result<Vec<Restriction>, AbortError> {
     let mut restrictions = Vec::new();
     for revocation in revocations.left_out() {
         let (realm, kind) = (RealmId::parse(&revocation.realm).ok(), revocation.kind.name());
@@ -114,13 +117,18 @@ pub(super) fn list_left_out(states: &StateComparison<'_>, revocations: &Revocati
         };
         let reduction = match &revocation.object {
             RevocationTarget::User(id) => AccessReduction::for_user(*id, kind),
-            RevocationTarget::Approval(target) | RevocationTarget::Owner(target) => AccessReduction::for_user(target.0, format!("{kind} {}", target.1)),
+            RevocationTarget::Approval(target) | RevocationTarget::Owner(target) => {
+                AccessReduction::for_user(target.0, format!("{kind} {}", target.1))
+            }
             RevocationTarget::Role(target) => for_holder(target.0, target.1.to_string()),
             RevocationTarget::AppRole(target) => for_holder(target.0, target.1.to_string()),
             RevocationTarget::Member(target) => {
                 let names =
                     realm.iter().flat_map(|realm| target.1.iter().map(move |group| states.group_name(realm, *group)));
-                AccessReduction::for_user(target.0, format!("{kind} of {}", names.collect::<Result<Vec<_>, _>>()?.join(", ")))
+                AccessReduction::for_user(
+                    target.0,
+                    format!("{kind} of {}", names.collect::<Result<Vec<_>, _>>()?.join(", ")),
+                )
             }
             RevocationTarget::Manager(target) => {
                 let name = realm.as_ref().map(|realm| states.group_name(realm, target.0)).transpose()?;
@@ -130,7 +138,11 @@ pub(super) fn list_left_out(states: &StateComparison<'_>, revocations: &Revocati
         };
         let reduction = AccessReduction { change: format!("not repeated: {}", reduction.change), ..reduction };
         // An extract describes these revocations itself, with their authors.
-        restrictions.extend(states.build_restriction(realm.as_ref(), LEFT_OUT_HEADING, reduction.with_scope(ExtractScope::Nothing))?);
+        restrictions.extend(states.build_restriction(
+            realm.as_ref(),
+            LEFT_OUT_HEADING,
+            reduction.with_scope(ExtractScope::Nothing),
+        )?);
     }
     Ok(restrictions)
 }
@@ -141,9 +153,13 @@ pub(super) fn list_removed_credentials(
     states: &StateComparison<'_>,
     revocations: &Revocations,
 ) -> Result<Vec<Restriction>, AbortError> {
-    let changed = revocations.iter().filter(|revocation| matches!(revocation.kind, RevocationKind::Password | RevocationKind::Identity));
+    let changed = revocations
+        .iter()
+        .filter(|revocation| matches!(revocation.kind, RevocationKind::Password | RevocationKind::Identity));
     let mut restrictions = Vec::new();
-    for (realm, object, kind) in changed.map(|revocation| (&*revocation.realm, &revocation.object, revocation.kind)).collect::<BTreeSet<_>>() {
+    for (realm, object, kind) in
+        changed.map(|revocation| (&*revocation.realm, &revocation.object, revocation.kind)).collect::<BTreeSet<_>>()
+    {
         if let (Ok(realm), RevocationTarget::User(id)) = (RealmId::parse(realm), object)
             && !states.has_user(&realm, *id)?
         {
@@ -151,9 +167,15 @@ pub(super) fn list_removed_credentials(
                 RevocationKind::Password => ("a password", ExtractScope::Nothing),
                 _ => ("certificates, SSH keys and linked accounts", ExtractScope::AppliedToUser),
             };
-            let reduction =
-                AccessReduction::for_user(*id, format!("returns without {credentials}, after a change before the deletion"));
-            restrictions.extend(states.build_restriction(Some(&realm), DELETED_HEADING, reduction.with_scope(scope))?);
+            let reduction = AccessReduction::for_user(
+                *id,
+                format!("returns without {credentials}, after a change before the deletion"),
+            );
+            restrictions.extend(states.build_restriction(
+                Some(&realm),
+                DELETED_HEADING,
+                reduction.with_scope(scope),
+            )?);
         }
     }
     Ok(restrictions)
@@ -165,21 +187,31 @@ pub(super) fn list_distrusted_credentials(
     revocations: &Revocations,
 ) -> Result<Vec<Restriction>, AbortError> {
     const REASON: &str = "a left-out author may have set";
-    let distrusted =
-        revocations.iter().filter(|revocation| revocation.kind != RevocationKind::ClientDeletion && revocations.distrusted.contains(revocation));
+    let distrusted = revocations.iter().filter(|revocation| {
+        revocation.kind != RevocationKind::ClientDeletion && revocations.distrusted.contains(revocation)
+    });
     let mut restrictions = Vec::new();
-    for (realm, object, kind) in distrusted.map(|revocation| (&*revocation.realm, &revocation.object, revocation.kind)).collect::<BTreeSet<_>>() {
+    for (realm, object, kind) in
+        distrusted.map(|revocation| (&*revocation.realm, &revocation.object, revocation.kind)).collect::<BTreeSet<_>>()
+    {
         let reduction = match (object, kind) {
             (RevocationTarget::User(id), RevocationKind::Password) => {
                 AccessReduction::for_user(*id, format!("{REASON} the password, so it is removed"))
             }
-            (RevocationTarget::User(id), _) => {
-                AccessReduction::for_user(*id, format!("{REASON} the second factors, so those of the restore point return"))
+            (RevocationTarget::User(id), _) => AccessReduction::for_user(
+                *id,
+                format!("{REASON} the second factors, so those of the restore point return"),
+            ),
+            (client, _) => {
+                AccessReduction::new(format!("client {client}: {REASON} its credentials, so they are removed"))
             }
-            (client, _) => AccessReduction::new(format!("client {client}: {REASON} its credentials, so they are removed")),
         };
         let reduction = reduction.with_scope(ExtractScope::Nothing);
-        restrictions.extend(states.build_restriction(RealmId::parse(realm).ok().as_ref(), LEFT_OUT_HEADING, reduction)?);
+        restrictions.extend(states.build_restriction(
+            RealmId::parse(realm).ok().as_ref(),
+            LEFT_OUT_HEADING,
+            reduction,
+        )?);
     }
     Ok(restrictions)
 }

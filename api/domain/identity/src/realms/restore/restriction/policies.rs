@@ -1,25 +1,30 @@
 //! Changes of policies and scopes that may narrow access.
 #![expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
 
-use super::{StateComparison, ComparisonResult, AccessReduction, change_verb};
+use super::{AccessReduction, ComparisonResult, StateComparison, change_verb};
+use crate::aup::AupDocuments;
 use crate::exchange::policy::ExchangePolicies;
 use crate::policy::{PolicyRule, ScopePolicies, ScopePolicy};
 use crate::policy_set::PolicySets;
 use crate::realm_scope::{RealmScope, RealmScopes};
 use crate::restore::diff::RowChange;
-use crate::aup::AupDocuments;
 
 pub(crate) fn compare_scope_policy(_: &StateComparison<'_>, change: &RowChange<ScopePolicies>) -> ComparisonResult {
     let effect = |row: &ScopePolicy| ScopePolicy { description: String::new(), modified_ms: 0, ..row.clone() };
     let (before, after) = (change.before.as_ref().map(effect), change.after.as_ref().map(effect));
-    let has_rule = |policy: &Option<ScopePolicy>, rule: PolicyRule| policy.as_ref().is_some_and(|row| row.rule == rule.stored());
-    let verb = change_verb(before.as_ref(), after.as_ref()).filter(|_| has_rule(&before, PolicyRule::Permit) || has_rule(&after, PolicyRule::Deny));
+    let has_rule =
+        |policy: &Option<ScopePolicy>, rule: PolicyRule| policy.as_ref().is_some_and(|row| row.rule == rule.stored());
+    let verb = change_verb(before.as_ref(), after.as_ref())
+        .filter(|_| has_rule(&before, PolicyRule::Permit) || has_rule(&after, PolicyRule::Deny));
     Ok(verb.map(|verb| AccessReduction::new(format!("scope policy {}: {verb}", change.key.1))))
 }
 
 /// Reports every change: the most specific exchange policy decides, so even a new policy that permits can narrow
 /// access.
-pub(crate) fn compare_exchange_policy(_: &StateComparison<'_>, change: &RowChange<ExchangePolicies>) -> ComparisonResult {
+pub(crate) fn compare_exchange_policy(
+    _: &StateComparison<'_>,
+    change: &RowChange<ExchangePolicies>,
+) -> ComparisonResult {
     let verb = change_verb(change.before.as_ref(), change.after.as_ref());
     Ok(verb.map(|verb| AccessReduction::new(format!("exchange policy {}: {verb}", change.key.1))))
 }
@@ -33,7 +38,8 @@ pub(crate) fn compare_realm_scope(_: &StateComparison<'_>, change: &RowChange<Re
             Some(AccessReduction::new(format!("scope {}: replaced by {}", old.value, new.value)))
         }
         (Some(scope), _) | (None, Some(scope @ RealmScope { restricted: true, .. })) => {
-            change_verb(before.as_ref(), after.as_ref()).map(|verb| AccessReduction::new(format!("scope {}: {verb}", scope.value)))
+            change_verb(before.as_ref(), after.as_ref())
+                .map(|verb| AccessReduction::new(format!("scope {}: {verb}", scope.value)))
         }
         (None, _) => None,
     })

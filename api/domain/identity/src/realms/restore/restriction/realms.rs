@@ -1,12 +1,12 @@
 //! Changes of settings, identity sources, VOs and event subscriptions that may narrow access.
 #![expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
 
-use super::{StateComparison, ComparisonResult, AccessReduction, join_applicable, change_verb};
+use super::{AccessReduction, ComparisonResult, StateComparison, change_verb, join_applicable};
 use crate::identity_source::{IdentitySource, IdentitySources, SamlIdps};
 use crate::realm::{Realm, Realms};
-use crate::subscription::Subscriptions;
 use crate::restore::diff::RowChange;
 use crate::settings::{LatestSettings, SettingsVersion};
+use crate::subscription::Subscriptions;
 use crate::voms::{Vo, Vos};
 
 /// Settings on which no access depends. A change of any other setting is reported.
@@ -35,7 +35,10 @@ pub(crate) fn compare_realm(_: &StateComparison<'_>, change: &RowChange<Realms>)
 }
 
 /// Compares the backup schedule, which determines where copies of all data are sent and who can decrypt them.
-pub(crate) fn compare_cluster_settings(_: &StateComparison<'_>, change: &RowChange<LatestSettings>) -> ComparisonResult {
+pub(crate) fn compare_cluster_settings(
+    _: &StateComparison<'_>,
+    change: &RowChange<LatestSettings>,
+) -> ComparisonResult {
     let schedule = |row: &Option<SettingsVersion>| {
         row.as_ref().map(SettingsVersion::settings).transpose().map(|all| all.and_then(|all| all.backup))
     };
@@ -51,7 +54,10 @@ pub(crate) fn compare_cluster_settings(_: &StateComparison<'_>, change: &RowChan
     Ok(join_applicable(parts).map(AccessReduction::new))
 }
 
-pub(crate) fn compare_identity_source(_: &StateComparison<'_>, change: &RowChange<IdentitySources>) -> ComparisonResult {
+pub(crate) fn compare_identity_source(
+    _: &StateComparison<'_>,
+    change: &RowChange<IdentitySources>,
+) -> ComparisonResult {
     let effect = |row: &IdentitySource| IdentitySource { modified_ms: 0, ..row.clone() };
     let (before, after) = (change.before.as_ref().map(effect), change.after.as_ref().map(effect));
     let verb = change_verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some());
@@ -68,7 +74,8 @@ pub(crate) fn compare_saml_idp(_: &StateComparison<'_>, change: &RowChange<SamlI
             (before.categories.iter().any(|entry| !after.categories.contains(entry)), "an entity category was removed"),
         ]),
     };
-    Ok(description.map(|description| AccessReduction::new(format!("SAML identity provider {}: {description}", before.entity_id))))
+    Ok(description
+        .map(|description| AccessReduction::new(format!("SAML identity provider {}: {description}", before.entity_id))))
 }
 
 pub(crate) fn compare_vo(_: &StateComparison<'_>, change: &RowChange<Vos>) -> ComparisonResult {

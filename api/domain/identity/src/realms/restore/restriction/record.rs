@@ -1,6 +1,8 @@
 //! The stored list of reverted restrictions, which `woadctl cluster doctor` reports until an operator acknowledges it.
 
-use raft_store_core::{AbortError, AuditChain, EvaluatedTx, ClusterLevel, StoredRecord, Table, TableId, Tx, TxDecision, View};
+use raft_store_core::{
+    AbortError, AuditChain, ClusterLevel, EvaluatedTx, StoredRecord, Table, TableId, Tx, TxDecision, View,
+};
 use serde_json::json;
 
 use super::Restriction;

@@ -2,7 +2,7 @@
 
 use raft_store_core::Read as _;
 
-use super::{StateComparison, ComparisonResult, AccessReduction, join_applicable};
+use super::{AccessReduction, ComparisonResult, StateComparison, join_applicable};
 use crate::consent::{ConsentEntry, Consents};
 use crate::invitation::Invitations;
 use crate::password::Passwords;
@@ -50,7 +50,10 @@ pub(crate) fn compare_user(states: &StateComparison<'_>, change: &RowChange<User
         (before.attributes != after.attributes, "attributes changed"),
         (before.labels != after.labels, "labels changed"),
         (lost_claims, "an affiliation, assurance, entitlement or SCIM role was removed"),
-        (has_lost_identity(before, after) && is_reverted(RevocationKind::Identity), "a certificate or linked account was replaced"),
+        (
+            has_lost_identity(before, after) && is_reverted(RevocationKind::Identity),
+            "a certificate or linked account was replaced",
+        ),
         (identity_source(before) != identity_source(after), "the identity source changed"),
         (after.aup_signed_ms < before.aup_signed_ms, "asked to sign the acceptable use policy again"),
         (before.service_account && !after.service_account, "no longer a service account"),
@@ -80,16 +83,25 @@ pub(crate) fn compare_consent(states: &StateComparison<'_>, change: &RowChange<C
     };
     let is_live = |old: &&ConsentEntry| old.expires_ms == 0 || old.expires_ms > states.last.now().0;
     let is_reverted = !before.approvals.iter().filter(is_live).all(is_covered)
-        && !states.is_revoked(RevocationKind::Approval, realm, &RevocationTarget::Approval(Box::new((*id, client.clone()))));
-    Ok(is_reverted.then(|| AccessReduction::for_user(*id, format!("the consent to client {client} covers fewer scopes"))))
+        && !states.is_revoked(
+            RevocationKind::Approval,
+            realm,
+            &RevocationTarget::Approval(Box::new((*id, client.clone()))),
+        );
+    Ok(is_reverted
+        .then(|| AccessReduction::for_user(*id, format!("the consent to client {client} covers fewer scopes"))))
 }
 
-pub(crate) fn compare_registration_request(_: &StateComparison<'_>, change: &RowChange<RegistrationRequests>) -> ComparisonResult {
+pub(crate) fn compare_registration_request(
+    _: &StateComparison<'_>,
+    change: &RowChange<RegistrationRequests>,
+) -> ComparisonResult {
     let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
     let is_rejected = before.status()? != RequestStatus::Rejected && after.status()? == RequestStatus::Rejected;
     let has_new_link = !before.link.is_empty() && !after.link.is_empty() && before.link != after.link;
     let parts = [(is_rejected, "rejected"), (has_new_link, "its confirmation link was replaced")];
-    Ok(join_applicable(parts).map(|description| AccessReduction::new(format!("request {}: {description}", change.key.1))))
+    Ok(join_applicable(parts)
+        .map(|description| AccessReduction::new(format!("request {}: {description}", change.key.1))))
 }
 
 /// Finds rejected requests to use an invitation with another email address. Invitations that are no longer valid are
@@ -98,6 +110,9 @@ pub(crate) fn compare_invitation(_: &StateComparison<'_>, change: &RowChange<Inv
     let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
     let rejected = before.claimant()?.filter(|_| before.claimant != after.claimant && before.token == after.token);
     Ok(rejected.map(|user| {
-        AccessReduction::for_user(user, format!("the request to use invitation {} was rejected or replaced", change.key.1))
+        AccessReduction::for_user(
+            user,
+            format!("the request to use invitation {} was rejected or replaced", change.key.1),
+        )
     }))
 }

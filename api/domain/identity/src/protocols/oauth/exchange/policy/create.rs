@@ -3,10 +3,10 @@
 use raft_store_core::{Read, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::fields::{ExchangePolicyFields, InvalidExchangePolicyError, ScopeRule, ClientSelector};
+use super::fields::{ClientSelector, ExchangePolicyFields, InvalidExchangePolicyError, ScopeRule};
 use super::record::{ExchangePolicies, ExchangePolicy, ExchangePolicyId};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::{ClientId, RealmId};
 use crate::{TxResult, client, reject};
 

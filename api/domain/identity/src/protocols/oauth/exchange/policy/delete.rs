@@ -5,7 +5,7 @@ use raft_store_core::{Read, Table, Tx, TxDecision};
 use super::create::to_audit_json;
 use super::record::{ExchangePolicies, ExchangePolicyId};
 use crate::access::{self, Caller, Permission};
-use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::ids::RealmId;
 use crate::{TxResult, reject};
 

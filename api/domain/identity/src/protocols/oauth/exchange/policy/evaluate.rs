@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::fields::{ScopeRule, ClientSelector};
+use super::fields::{ClientSelector, ScopeRule};
 use super::record::{ExchangePolicies, ExchangePolicy};
 use crate::client::Clients;
 use crate::policy::{PolicyRule, scope_matches};
@@ -23,11 +23,17 @@ pub(crate) fn find_deciding_policy(
     for policy in super::list(read, &realm.key)? {
         let fields = policy.row.to_fields()?;
         let path_scopes = &realm.row.path_scopes;
-        if !matches_client(&fields.origin, origin, path_scopes)? || !matches_client(&fields.destination, destination, path_scopes)? {
+        if !matches_client(&fields.origin, origin, path_scopes)?
+            || !matches_client(&fields.destination, destination, path_scopes)?
+        {
             continue;
         }
         // Among equally specific policies, the first that denies wins, or else the first.
-        let rank = (fields.origin.specificity() + fields.destination.specificity(), fields.rule == PolicyRule::Deny, Reverse(policy.key.1));
+        let rank = (
+            fields.origin.specificity() + fields.destination.specificity(),
+            fields.rule == PolicyRule::Deny,
+            Reverse(policy.key.1),
+        );
         if most_specific.as_ref().is_none_or(|(best, _)| rank > *best) {
             most_specific = Some((rank, policy));
         }
@@ -35,7 +41,11 @@ pub(crate) fn find_deciding_policy(
     Ok(most_specific.map(|(_, policy)| policy))
 }
 
-fn matches_client(selector: &ClientSelector, client: &StoredRecord<Clients>, path_scopes: &[String]) -> Result<bool, AbortError> {
+fn matches_client(
+    selector: &ClientSelector,
+    client: &StoredRecord<Clients>,
+    path_scopes: &[String],
+) -> Result<bool, AbortError> {
     Ok(match selector {
         ClientSelector::Any => true,
         ClientSelector::ByScope(scope) => HeldScopes::new(&client.row.scopes()?, path_scopes).allows(scope),
@@ -58,7 +68,9 @@ impl ScopeRules {
         let scope = &governing_scope(scope);
         let any_matches = |rule: PolicyRule, if_unreadable: bool| {
             let mut rules = self.0.iter().filter(|candidate| candidate.rule == rule);
-            rules.any(|candidate| scope_matches(candidate.matching, rule, &candidate.scope, scope).unwrap_or(if_unreadable))
+            rules.any(|candidate| {
+                scope_matches(candidate.matching, rule, &candidate.scope, scope).unwrap_or(if_unreadable)
+            })
         };
         self.0.is_empty() || (!any_matches(PolicyRule::Deny, true) && any_matches(PolicyRule::Permit, false))
     }

@@ -2,7 +2,7 @@
 
 use super::record::{ExchangePolicy, StoredScopeRule};
 use crate::ids::ClientId;
-use crate::policy::{MAX_DESCRIPTION, MatchingPolicy, PolicyScopeError, PolicyRule, to_stored_form};
+use crate::policy::{MAX_DESCRIPTION, MatchingPolicy, PolicyRule, PolicyScopeError, to_stored_form};
 use crate::scope::Scope;
 use crate::text::{self, InvalidTextError};
 
@@ -68,7 +68,9 @@ pub enum InvalidExchangePolicyError {
     #[error("more than {MAX_SCOPE_RULES} scope rules")]
     TooManyRules,
     /// A policy that denies the whole exchange cannot have scope rules.
-    #[error("a policy that denies has no rules for scopes: to deny a single scope, add the rule to a policy that permits")]
+    #[error(
+        "a policy that denies has no rules for scopes: to deny a single scope, add the rule to a policy that permits"
+    )]
     ScopeRulesInDenyPolicy,
     /// A scope rule is invalid.
     #[error("scope {}: {error}", .index + 1)]

@@ -12,7 +12,7 @@ mod record;
 pub use create::{CreateExchangePolicyError, MAX_EXCHANGE_POLICIES, create};
 pub use delete::{ExchangePolicyNotFoundError, delete};
 pub(crate) use evaluate::{ScopeRules, find_deciding_policy};
-pub use fields::{ExchangePolicyFields, InvalidExchangePolicyError, MAX_SCOPE_RULES, ScopeRule, ClientSelector};
+pub use fields::{ClientSelector, ExchangePolicyFields, InvalidExchangePolicyError, MAX_SCOPE_RULES, ScopeRule};
 pub use record::{ExchangePolicies, ExchangePoliciesOfRealm, ExchangePolicy, ExchangePolicyId};
 
 use raft_store_core::{AbortError, Read, StoredRecord, Table};

@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use raft_store_core::{AbortError, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, key_newtype};
+use raft_store_core::{AbortError, ClusterLevel, RecordSet, SetAccessPath, SetId, Table, TableId, key_newtype};
 
-use super::fields::{ExchangePolicyFields, ScopeRule, ClientSelector};
+use super::fields::{ClientSelector, ExchangePolicyFields, ScopeRule};
 use crate::ids::{ClientId, RealmId};
 use crate::policy::{MatchingPolicy, PolicyRule};
 use crate::scope::Scope;
@@ -97,7 +97,8 @@ impl ExchangePolicy {
     /// When the record holds values this version does not know.
     pub fn to_fields(&self) -> Result<ExchangePolicyFields, AbortError> {
         let rule = |stored: &StoredScopeRule| {
-            let (rule, matching) = (PolicyRule::from_stored(stored.rule)?, MatchingPolicy::from_stored(stored.matching)?);
+            let (rule, matching) =
+                (PolicyRule::from_stored(stored.rule)?, MatchingPolicy::from_stored(stored.matching)?);
             Ok(ScopeRule { rule, matching, scope: stored.scope.clone() })
         };
         Ok(ExchangePolicyFields {

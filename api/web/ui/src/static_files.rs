@@ -59,7 +59,7 @@ pub fn script_href() -> &'static str {
 /// `GET /woad/console.js`.
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
 pub async fn serve_script(_: Services, call: AssetCall) -> Response {
-    file(&call.uri, &call.headers, "text/javascript; charset=utf-8", SCRIPT.as_bytes(), &SCRIPT_TAG)
+    serve_file(&call.uri, &call.headers, "text/javascript; charset=utf-8", SCRIPT.as_bytes(), &SCRIPT_TAG)
 }
 
 /// Returns the URL of the passkey script.
@@ -71,7 +71,7 @@ pub fn passkey_script_href() -> &'static str {
 /// `GET /woad/passkey.js`.
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
 pub async fn serve_passkey_script(_: Services, call: AssetCall) -> Response {
-    file(&call.uri, &call.headers, "text/javascript; charset=utf-8", PASSKEY_SCRIPT.as_bytes(), &PASSKEY_TAG)
+    serve_file(&call.uri, &call.headers, "text/javascript; charset=utf-8", PASSKEY_SCRIPT.as_bytes(), &PASSKEY_TAG)
 }
 
 /// Returns the URL of the script that posts an authorization response to a client.
@@ -83,19 +83,19 @@ pub fn form_post_script_href() -> &'static str {
 /// `GET /woad/form-post.js`.
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
 pub async fn serve_form_post_script(_: Services, call: AssetCall) -> Response {
-    file(&call.uri, &call.headers, "text/javascript; charset=utf-8", FORM_POST_SCRIPT.as_bytes(), &FORM_POST_TAG)
+    serve_file(&call.uri, &call.headers, "text/javascript; charset=utf-8", FORM_POST_SCRIPT.as_bytes(), &FORM_POST_TAG)
 }
 
 /// `GET /woad/style.css`.
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
 pub async fn serve_style(_: Services, call: AssetCall) -> Response {
-    file(&call.uri, &call.headers, "text/css; charset=utf-8", STYLE.as_bytes(), &STYLE_TAG)
+    serve_file(&call.uri, &call.headers, "text/css; charset=utf-8", STYLE.as_bytes(), &STYLE_TAG)
 }
 
 /// `GET /woad/icon.svg`.
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
 pub async fn serve_icon(_: Services, call: AssetCall) -> Response {
-    file(&call.uri, &call.headers, "image/svg+xml", ICON.as_bytes(), &ICON_TAG)
+    serve_file(&call.uri, &call.headers, "image/svg+xml", ICON.as_bytes(), &ICON_TAG)
 }
 
 /// Serves the logo of the realm or an organisation. Reads this replica's local state, so it works without a quorum.
@@ -107,15 +107,16 @@ pub async fn serve_logo(services: Services, SessionlessCall(call): SessionlessCa
     let (realm, parts) = (&visit.call.realm.key, &visit.call.parts);
     let logo = visit.view(Freshness::Local, |view| match visit.call.query.get("organisation").map(GroupId::parse) {
         None => Ok(realm::get_logo(view, realm)?.map(|logo| (logo.row.png, logo.revision))),
-        Some(Ok(group)) => Ok(organisation::get(view, realm, group)?.map(|organisation_record| (organisation_record.row.logo, organisation_record.revision))),
+        Some(Ok(group)) => Ok(organisation::get(view, realm, group)?
+            .map(|organisation_record| (organisation_record.row.logo, organisation_record.revision))),
         Some(Err(_)) => Ok(None),
     });
     let (png, revision) =
         logo.await?.filter(|(png, _)| !png.is_empty()).ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
-    Ok(file(&parts.uri, &parts.headers, "image/png", &png, &revision.0.to_string()))
+    Ok(serve_file(&parts.uri, &parts.headers, "image/png", &png, &revision.0.to_string()))
 }
 
-fn file(uri: &Uri, request: &HeaderMap, media: &'static str, content: &[u8], tag: &str) -> Response {
+fn serve_file(uri: &Uri, request: &HeaderMap, media: &'static str, content: &[u8], tag: &str) -> Response {
     let quoted = format!("\"{tag}\"");
     let cached = request.get(IF_NONE_MATCH).is_some_and(|cached| cached.as_bytes() == quoted.as_bytes());
     let mut response = if cached { StatusCode::NOT_MODIFIED.into_response() } else { content.to_vec().into_response() };

@@ -38,7 +38,7 @@ fn check_config_tells_by_its_exit_code() {
 
     let output = run_woad(&["check-config", &good], &[("WOAD_PEER_LISTENS", "0.0.0.0:7443")]);
     assert_eq!(output.status.code(), Some(1));
-    assert!(String::from_utf8(output.stderr).unwrap().contains("WOAD_PEER_LISTENS names no setting"));
+    assert!(String::from_utf8(output.stderr).unwrap().contains("WOAD_PEER_LISTENS is not a known setting"));
 
     let unknown = file(dir.path(), "listens = 1\n");
     let output = run_woad(&["check-config", &unknown], &[]);
