@@ -85,13 +85,18 @@ fn parse_digest(text: &str) -> Option<[u8; 32]> {
 fn verify_checkpoint(jws: &str, anchors: &ChainAnchors) -> Result<(u64, String), ChainError> {
     let invalid = |reason: &str| ChainError::InvalidAnchor(format!("a checkpoint {reason}"));
     let header = decode_header(jws).map_err(|_| invalid("is malformed"))?;
-    let key = anchors.keys.iter().find(|key| key.common.key_id == header.kid).ok_or_else(|| invalid("is signed with an unknown key"))?;
+    let key = anchors
+        .keys
+        .iter()
+        .find(|key| key.common.key_id == header.kid)
+        .ok_or_else(|| invalid("is signed with an unknown key"))?;
     let key = DecodingKey::from_jwk(key).map_err(|_| invalid("is signed with an unusable key"))?;
     let mut validation = Validation::new(Algorithm::ES256);
     validation.validate_exp = false;
     validation.validate_aud = false;
     validation.required_spec_claims.clear();
-    let claims = decode::<CheckpointClaims>(jws, &key, &validation).map_err(|_| invalid("has an invalid signature"))?.claims;
+    let claims =
+        decode::<CheckpointClaims>(jws, &key, &validation).map_err(|_| invalid("has an invalid signature"))?.claims;
     if claims.purpose != "audit-checkpoint" || claims.chain != anchors.chain {
         return Err(invalid("belongs to another chain"));
     }
@@ -117,8 +122,14 @@ impl ChainVerifier {
     pub(crate) fn start(anchors: &ChainAnchors) -> Result<Self, ChainError> {
         let malformed = || ChainError::InvalidAnchor("the base is malformed".to_owned());
         let head = parse_digest(&anchors.base_head).ok_or_else(malformed)?;
-        let mut this =
-            Self { count: anchors.base_count, head, expected: BTreeMap::new(), records: 0, erased: 0, signed_through: 0 };
+        let mut this = Self {
+            count: anchors.base_count,
+            head,
+            expected: BTreeMap::new(),
+            records: 0,
+            erased: 0,
+            signed_through: 0,
+        };
         match &anchors.base_checkpoint {
             Some(jws) => {
                 if verify_checkpoint(jws, anchors)? != (anchors.base_count, anchors.base_head.clone()) {
@@ -173,7 +184,9 @@ impl ChainVerifier {
             return Err(invalid_record("its head does not match: the record was altered or replaced"));
         }
         if self.expected.get(&record.number).is_some_and(|expected| *expected != record.head) {
-            return Err(invalid_record("a checkpoint has a different head here: the chain was rewritten up to this record"));
+            return Err(invalid_record(
+                "a checkpoint has a different head here: the chain was rewritten up to this record",
+            ));
         }
         if self.expected.remove(&record.number).is_some() {
             self.signed_through = record.number;
@@ -198,7 +211,9 @@ impl ChainVerifier {
             return Err(ChainError::Truncated { actual: self.count, expected: end.count });
         }
         if HEXLOWER.encode(&self.head) != end.head {
-            return Err(ChainError::InvalidAnchor("the chain's head does not match the one computed from its records".to_owned()));
+            return Err(ChainError::InvalidAnchor(
+                "the chain's head does not match the one computed from its records".to_owned(),
+            ));
         }
         Ok(())
     }
@@ -334,7 +349,10 @@ mod tests {
         chain.records.truncate(3);
         let mut verifier = ChainVerifier::start(&chain.anchors).unwrap();
         chain.records.iter().for_each(|record| verifier.verify_record(record).unwrap());
-        assert_eq!(verifier.verify_end(&ChainEnd { count: 3, head: chain.head() }), Err(ChainError::Truncated { actual: 3, expected: 4 }));
+        assert_eq!(
+            verifier.verify_end(&ChainEnd { count: 3, head: chain.head() }),
+            Err(ChainError::Truncated { actual: 3, expected: 4 })
+        );
     }
 
     #[test]

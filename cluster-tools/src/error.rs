@@ -29,6 +29,9 @@ pub(crate) enum CliError {
     /// A list showed that the command's object does not exist.
     #[error("{0}")]
     NotFound(String),
+    /// The object that the command would create exists already.
+    #[error("{0}")]
+    AlreadyExists(String),
     /// The operator declined the confirmation.
     #[error("not confirmed; nothing was done")]
     NotConfirmed,
@@ -90,7 +93,7 @@ impl CliError {
     /// Attaches to a rejection the object that the request was about.
     pub(crate) fn with_subject(self, subject: RequestSubject) -> Self {
         match self {
-            Self::Rejected { status, kind, detail, .. } => Self::Rejected { status, kind, detail, subject: subject },
+            Self::Rejected { status, kind, detail, .. } => Self::Rejected { status, kind, detail, subject },
             other => other,
         }
     }
@@ -121,6 +124,7 @@ impl CliError {
         match self {
             Self::Rejected { .. }
             | Self::NotFound(_)
+            | Self::AlreadyExists(_)
             | Self::NotConfirmed
             | Self::InvalidResponse
             | Self::NoQuorum
@@ -261,7 +265,7 @@ mod tests {
     #[test]
     fn body_that_is_not_problem_details_is_not_printed() {
         let text = CliError::from_response(500, br#"{"client_secret":"s3cret"}"#).to_string();
-        assert_eq!(text, "the node refuses with status 500 and gives no reason");
+        assert_eq!(text, "the node rejected the request with status 500 without giving a reason");
     }
 
     #[test]

@@ -19,17 +19,24 @@ pub(crate) fn parse_url(text: &str) -> Result<Url, String> {
     let is_loopback = matches!(url.host_str(), Some("localhost" | "127.0.0.1" | "[::1]"));
     let is_safe = url.scheme() == "https" || (url.scheme() == "http" && is_loopback);
     let is_bare = url.username().is_empty() && url.password().is_none() && url.query().is_none();
-    (is_safe && is_bare).then_some(url).ok_or_else(|| "the URL must use https, and have neither credentials nor a query".to_owned())
+    (is_safe && is_bare)
+        .then_some(url)
+        .ok_or_else(|| "the URL must use https, and have neither credentials nor a query".to_owned())
 }
 
 /// Builds a client that follows no redirects. `ca_file` is a file of CAs to trust instead of this machine's; `resolve_override`
 /// overrides DNS for one host name.
-pub(crate) fn build_client(ca_file: Option<&Path>, resolve_override: Option<(&str, SocketAddr)>) -> Result<Client, CliError> {
+pub(crate) fn build_client(
+    ca_file: Option<&Path>,
+    resolve_override: Option<(&str, SocketAddr)>,
+) -> Result<Client, CliError> {
     let mut builder = Client::builder().timeout(REQUEST_TIMEOUT).redirect(reqwest::redirect::Policy::none()).no_proxy();
     if let Some(path) = ca_file {
-        let roots = Certificate::from_pem_bundle(input::read_text(path)?.as_bytes()).ok().filter(|roots| !roots.is_empty());
-        builder = builder
-            .tls_certs_only(roots.ok_or_else(|| CliError::Usage(format!("{} contains no certificate", path.display())))?);
+        let roots =
+            Certificate::from_pem_bundle(input::read_text(path)?.as_bytes()).ok().filter(|roots| !roots.is_empty());
+        builder = builder.tls_certs_only(
+            roots.ok_or_else(|| CliError::Usage(format!("{} contains no certificate", path.display())))?,
+        );
     }
     if let Some((host, address)) = resolve_override {
         builder = builder.resolve(host, address);
@@ -43,7 +50,10 @@ pub(crate) async fn send(request: RequestBuilder, server_url: &Url) -> Result<(u
         // The request's URL may contain a secret.
         let error = error.without_url();
         let cause = std::iter::successors(Some(&error as &dyn std::error::Error), |error| error.source()).last();
-        CliError::Unreachable { endpoint: server_url.to_string(), reason: cause.map(ToString::to_string).unwrap_or_default() }
+        CliError::Unreachable {
+            endpoint: server_url.to_string(),
+            reason: cause.map(ToString::to_string).unwrap_or_default(),
+        }
     };
     let (mut response, mut body) = (request.send().await.map_err(unreachable)?, Vec::new());
     while let Some(chunk) = response.chunk().await.map_err(unreachable)? {

@@ -57,7 +57,12 @@ pub(crate) fn read_json_object(path: &Path) -> Result<Map<String, Value>, CliErr
     match parsed {
         Ok(StrictJson(Value::Object(fields))) => Ok(fields),
         Ok(_) => Err(invalid("not a JSON object".to_owned())),
-        Err(error) => Err(invalid(format!("{} (line {}, column {})", StrictJson::describe_error(&error), error.line(), error.column()))),
+        Err(error) => Err(invalid(format!(
+            "{} (line {}, column {})",
+            StrictJson::describe_error(&error),
+            error.line(),
+            error.column()
+        ))),
     }
 }
 
@@ -119,7 +124,7 @@ mod tests {
         let path = dir.path().join("client.json");
         let long = format!("{{\"s3cret\": \"{}\"}}", "x".repeat(1024 * 1024));
         for (content, reason) in [
-            (&b"{\"s3cret\": 1,\n\"s3cret\": 2}"[..], "a member is named twice (line 2, column "),
+            (&b"{\"s3cret\": 1,\n\"s3cret\": 2}"[..], "an object has a duplicate key (line 2, column "),
             (b"[{\"s3cret\": 1}]", "not a JSON object"),
             (b"{\"s3cret\": }", "not a JSON object (line 1, column 12)"),
             (b"{}\n{\"s3cret\": 1}", "not a JSON object (line 2, column 1)"),

@@ -136,7 +136,10 @@ pub(crate) fn report_stale_age(seconds: u64) {
         print_note(&if seconds >= UNKNOWN_AGE {
             "this is the node's local state; its age is unknown".to_owned()
         } else {
-            format!("this is the node's state as of {} ago; other nodes may have newer data", format_duration(seconds).unwrap_or_default())
+            format!(
+                "this is the node's state as of {} ago; other nodes may have newer data",
+                format_duration(seconds).unwrap_or_default()
+            )
         });
     }
 }

@@ -38,11 +38,17 @@ pub(crate) fn from_file(path: &Path) -> Result<Zeroizing<String>, CliError> {
 /// Prompts for a password twice, without echo. Echo is restored even if a signal ends the program in the meantime.
 pub(crate) fn from_terminal(prompt: &str) -> Result<Zeroizing<String>, CliError> {
     if !io::stdin().is_terminal() {
-        return Err(CliError::Usage("no terminal is available to prompt for the password; pass --file FILE, or --file -".to_owned()));
+        return Err(CliError::Usage(
+            "no terminal is available to prompt for the password; pass --file FILE, or --file -".to_owned(),
+        ));
     }
     let first = prompt_secret(prompt)?;
     let second = prompt_secret("Repeat the password")?;
-    if *first == *second { Ok(first) } else { Err(CliError::Usage("the passwords differ; nothing was done".to_owned())) }
+    if *first == *second {
+        Ok(first)
+    } else {
+        Err(CliError::Usage("the passwords differ; nothing was done".to_owned()))
+    }
 }
 
 /// Turns the terminal's echo off, and back on when dropped.

@@ -95,8 +95,11 @@ fn truncate(text: &str, width: usize) -> String {
 
 /// Renders labels and values, one pair per line. Fields without a value are omitted.
 pub(crate) fn render_key_values(object: &Value, names: &[(&str, &str)]) -> String {
-    let entries: Vec<(&str, String)> =
-        names.iter().map(|(label, name)| (*label, format_cell(object, name))).filter(|(_, value)| value != PLACEHOLDER).collect();
+    let entries: Vec<(&str, String)> = names
+        .iter()
+        .map(|(label, name)| (*label, format_cell(object, name)))
+        .filter(|(_, value)| value != PLACEHOLDER)
+        .collect();
     let width = entries.iter().map(|(label, _)| label.width()).max().unwrap_or_default();
     entries.iter().fold(String::new(), |mut out, (label, value)| {
         // Writing to a string cannot fail.
@@ -180,14 +183,16 @@ mod tests {
         assert!(narrow.lines().all(|line| line.width() <= 40));
         let wide = render_for_screen(ScreenSettings::default(), &headings, &rows);
         assert!(wide.contains("太郎 and a long name  active\n"), "{wide}");
-        let colours = render_for_screen(ScreenSettings { width: None, has_colours: true }, &["A"], &[vec!["active".to_owned()]]);
+        let colours =
+            render_for_screen(ScreenSettings { width: None, has_colours: true }, &["A"], &[vec!["active".to_owned()]]);
         assert_eq!(colours, "\u{1b}[1mA\u{1b}[0m\n\u{1b}[32mactive\u{1b}[0m\n");
     }
 
     #[test]
     fn fields_without_value_are_left_out() {
         let object = json!({"a": "x", "b": null, "idle_seconds": 600, "list": ["p", "q"]});
-        let entries = render_key_values(&object, &[("a", "a"), ("none", "b"), ("unused", "idle_seconds"), ("list", "list")]);
+        let entries =
+            render_key_values(&object, &[("a", "a"), ("none", "b"), ("unused", "idle_seconds"), ("list", "list")]);
         assert_eq!(entries, "a       x\nunused  10 minutes\nlist    p q\n");
     }
 

@@ -29,8 +29,9 @@ pub(crate) fn parse_timestamp(text: &str) -> Result<EpochMillis, String> {
     let local =
         || DateTime::strptime("%Y-%m-%d %H:%M", text).ok().or_else(|| text.parse().ok().filter(|_| text.contains(':')));
     let parsed = text.parse::<Timestamp>().ok();
-    let parsed =
-        parsed.or_else(|| Some(local()?.to_zoned_datetime(TimeZone::system()).ok()?.timestamp())).ok_or_else(invalid)?;
+    let parsed = parsed
+        .or_else(|| Some(local()?.to_zoned_datetime(TimeZone::system()).ok()?.timestamp()))
+        .ok_or_else(invalid)?;
     // Zero means "not set" in stored records.
     u64::try_from(parsed.as_millisecond()).ok().filter(|millis| *millis > 0).map(EpochMillis).ok_or_else(invalid)
 }
@@ -63,7 +64,10 @@ pub(crate) fn parse_until(text: &str) -> Result<EpochMillis, String> {
 fn parse_range_bound(text: &str, pick_day: fn(Date) -> Option<Date>) -> Result<EpochMillis, String> {
     let ago = || Timestamp::now().checked_sub(humantime::parse_duration(text.trim()).ok()?).ok();
     let at = parse_day_boundary(text, pick_day).or_else(ago);
-    at.map_or_else(|| parse_timestamp(text).map_err(|invalid| format!("{invalid}; or a duration ago, such as 2h")), to_epoch_millis)
+    at.map_or_else(
+        || parse_timestamp(text).map_err(|invalid| format!("{invalid}; or a duration ago, such as 2h")),
+        to_epoch_millis,
+    )
 }
 
 fn next_day(day: Date) -> Option<Date> {

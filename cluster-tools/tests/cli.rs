@@ -49,7 +49,11 @@ fn exit_code_reflects_the_outcome() {
         let node = FakeNode::with_response(status, &PROBLEM.replace("KIND", kind));
         let output = run(node.socket(), "cluster remove 3 --yes");
         assert_eq!(exit_code(&output), expected, "{kind}: {}", stderr_of(&output));
-        assert!(stderr_of(&output).contains("in plain words") && stdout_of(&output).is_empty(), "{kind}: {}", stderr_of(&output));
+        assert!(
+            stderr_of(&output).contains("in plain words") && stdout_of(&output).is_empty(),
+            "{kind}: {}",
+            stderr_of(&output)
+        );
         assert_eq!(node.requests(), ["DELETE /v1/cluster/members/3"]);
     }
 }
@@ -80,7 +84,7 @@ fn destructive_commands_look_up_the_target_before_confirming() {
         "user erase vo alice",
         "group delete vo atlas",
         "exchange delete vo 3",
-        "key withdraw vo k3",
+        "key revoke vo k3",
         "audit erase 3",
     ];
     let entries = json!([{"id": 3, "kid": "k3", "number": 3}]);
@@ -120,7 +124,7 @@ fn json_output_is_the_nodes_response() {
     assert!(stderr_of(&output).contains("2 voters tolerate 0 failures"), "{}", stderr_of(&output));
 
     let table = stdout_of(&run(node.socket(), "cluster status"));
-    assert!(table.contains("its state     leader\n"), "{table}");
+    assert!(table.contains("node state        leader\n"), "{table}");
     assert!(table.contains("NODE  STATE  PEER ADDRESS  VOTES  VERSION  LOG COPIED  DISK\n"), "{table}");
     assert!(table.contains("2     up     b:1           yes    -        up to date  -\n"), "{table}");
     let wide = stdout_of(&run(node.socket(), "status -o wide"));
@@ -149,8 +153,13 @@ fn stale_response_shows_its_age() {
     let node = FakeNode::with_stale_response(42, r#"{"user_name":"alice"}"#);
     let output = run(node.socket(), "user show vo alice --stale");
     assert_eq!(node.requests(), ["GET /v1/realms/vo/users/name%3Aalice?stale=true"]);
-    assert!(stdout_of(&output).contains("alice") && stderr_of(&output).contains("42 seconds ago"), "{}", stderr_of(&output));
-    let message: Value = serde_json::from_str(&stdout_of(&run(node.socket(), "user show vo alice --stale -o json"))).unwrap();
+    assert!(
+        stdout_of(&output).contains("alice") && stderr_of(&output).contains("42 seconds ago"),
+        "{}",
+        stderr_of(&output)
+    );
+    let message: Value =
+        serde_json::from_str(&stdout_of(&run(node.socket(), "user show vo alice --stale -o json"))).unwrap();
     assert_eq!(message, json!({"user_name": "alice", "age_seconds": 42}));
     for line in ["user suspend vo alice --stale", "user sessions vo alice --stale", "cluster remove 3 --yes --stale"] {
         assert_eq!(exit_code(&run(node.socket(), line)), 2, "{line}");
@@ -194,7 +203,11 @@ fn the_recovery_bundle_goes_to_a_private_new_file() {
     let node = FakeNode::with_response(201, RESPONSE);
     let output = run(node.socket(), &line);
     assert_eq!(exit_code(&output), 0, "{}", stderr_of(&output));
-    assert!(stdout_of(&output).contains("c1") && !stdout_of(&output).contains("s3cret") && !stderr_of(&output).contains("s3cret"));
+    assert!(
+        stdout_of(&output).contains("c1")
+            && !stdout_of(&output).contains("s3cret")
+            && !stderr_of(&output).contains("s3cret")
+    );
     assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
     let bundle: Value = serde_json::from_str(&fs::read_to_string(&path).unwrap()).unwrap();
     assert_eq!(bundle, json!({"cluster_id": "c1", "cluster_key": "s3cret"}));
@@ -208,7 +221,7 @@ fn the_recovery_bundle_goes_to_a_private_new_file() {
     // Without a file, the bundle goes to standard output, with a warning.
     let output = run(node.socket(), "cluster init");
     assert_eq!(serde_json::from_str::<Value>(&stdout_of(&output)).unwrap(), bundle);
-    assert!(stderr_of(&output).contains("shown this once"));
+    assert!(stderr_of(&output).contains("shown only once"));
 }
 
 #[test]
@@ -292,13 +305,13 @@ fn a_demo_whose_nodes_do_not_run_fails_and_leaves_nothing() {
     };
     let output = demo(&dir.path().join("none"));
     assert_eq!(exit_code(&output), 1);
-    assert!(stderr_of(&output).contains("is not there"), "{}", stderr_of(&output));
+    assert!(stderr_of(&output).contains("does not exist"), "{}", stderr_of(&output));
 
     let output = demo(&program("dies", "#!/bin/sh\necho last words, folder $(stat -c %a ..) >&2\nexit 7\n"));
     assert_eq!(exit_code(&output), 1);
     assert!(stdout_of(&output).contains("last words, folder 700"), "{}", stdout_of(&output));
     assert!(
-        stderr_of(&output).contains("“Three nodes form a cluster”: node 1 ended by itself (exit status: 7)"),
+        stderr_of(&output).contains("“Three nodes form a cluster”: node 1 exited unexpectedly (exit status: 7)"),
         "{}",
         stderr_of(&output)
     );

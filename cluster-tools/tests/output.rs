@@ -47,9 +47,10 @@ fn omitted_realm_is_the_default_or_the_only_one() {
     stdout_of(&usual.env("WOAD_REALM", "vo").arg("--socket").arg(node.socket()).output().unwrap());
     assert_eq!(node.requests(), ["GET /v1/realms/vo/users/name%3Aalice"]);
 
-    for (realms, expected_message) in
-        [("[]", "there is no realm yet"), (r#"[{"id":"a"},{"id":"b"}]"#, "There are a, b. Say --realm a")]
-    {
+    for (realms, expected_message) in [
+        ("[]", "there is no realm yet"),
+        (r#"[{"id":"a"},{"id":"b"}]"#, "there are several realms: a, b. Pass --realm a"),
+    ] {
         let node = FakeNode::with_response(200, &format!(r#"{{"realms":{realms}}}"#));
         let output = run(&node, "user delete alice --yes");
         assert_eq!((output.status.code(), node.requests().len()), (Some(2), 1));
@@ -65,7 +66,11 @@ fn single_argument_of_group_tree_is_the_realm() {
         ("group tree --realm vo atlas", "group", "there is no group atlas in realm vo"),
     ] {
         let output = run(&FakeNode::with_response(404, &problem(kind)), line);
-        assert!(output.status.code() == Some(1) && stderr_of(&output).contains(expected_message), "{line}: {}", stderr_of(&output));
+        assert!(
+            output.status.code() == Some(1) && stderr_of(&output).contains(expected_message),
+            "{line}: {}",
+            stderr_of(&output)
+        );
     }
 }
 
@@ -77,9 +82,9 @@ fn user_list_fetches_only_what_is_shown() {
     let output = run(&node, "user list vo --search do --status active --limit 2 --after al");
     assert_eq!(
         stdout_of(&output),
-        "USER NAME  NAME  STATUS  E-MAIL\nalice      -     active  a@x\nbob        -     active  a@x\n"
+        "USER NAME  NAME  STATUS  EMAIL\nalice      -     active  a@x\nbob        -     active  a@x\n"
     );
-    assert!(stderr_of(&output).contains("2 of 7 people; for the next ones, add --after bob"), "{}", stderr_of(&output));
+    assert!(stderr_of(&output).contains("2 of 7 users; for the next page, add --after bob"), "{}", stderr_of(&output));
     let path = "/v1/realms/vo/users?sort=user%2Dname&status=active&search=do&count=2&after=al";
     assert_eq!(node.requests(), [format!("GET {path}")]);
 
@@ -102,7 +107,7 @@ fn events_and_policies_show_user_and_group_names() {
     let table = stdout_of(&run(&node, "audit list --realm vo --from 1"));
     assert_eq!(
         table,
-        "NUMBER  AT                         WHO         WHAT              ON\n\
+        "NUMBER  TIME                       ACTOR       EVENT             TARGET\n\
          1       1970-01-01 00:01:00+00:00  user alice  group.add_member  atlas/production: alice\n"
     );
     assert_eq!(node.requests().len(), 3, "each is asked for once");
@@ -167,7 +172,10 @@ fn a_shell_completes_commands() {
         assert!(stdout_of(&completed).split_whitespace().any(|word| word == expected), "{args}: {completed:?}");
     }
     for shell in ["zsh", "fish", "elvish", "powershell"] {
-        assert!(stdout_of(&command(&format!("completion {shell}")).output().unwrap()).contains("set-end-time"), "{shell}");
+        assert!(
+            stdout_of(&command(&format!("completion {shell}")).output().unwrap()).contains("set-end-time"),
+            "{shell}"
+        );
     }
 }
 

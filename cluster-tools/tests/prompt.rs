@@ -76,7 +76,7 @@ fn password_is_prompted_twice_without_echo() {
     terminal.read_until("New password of alice: ");
     assert!(!terminal.is_echo_on());
     terminal.type_in("s3cret horse\n");
-    let output = terminal.read_until("Once more: ");
+    let output = terminal.read_until("Repeat the password: ");
     terminal.type_in("s3cret horse\n");
     let rest = terminal.read_until("password of alice is set\r\n");
     assert!(!output.contains("s3cret") && !rest.contains("s3cret"), "{output}{rest}");

@@ -41,13 +41,14 @@ fn settings_response(version: u64, keep: Option<u64>) -> Value {
 #[test]
 fn several_values_are_one_change() {
     let node = FakeNode::with_response(200, &settings_response(1, Some(7)).to_string());
-    let printed = stdout_of(&run(&node, &["set", "backup.to=s3://bucket/woad", "backup.every=24h", "backup.keep_for=30 days"]));
+    let printed =
+        stdout_of(&run(&node, &["set", "backup.to=s3://bucket/woad", "backup.every=24h", "backup.keep_for=30 days"]));
     assert_eq!(node.requests(), ["PATCH /v1/cluster/settings"]);
     let sent: Value = serde_json::from_str(&node.bodies()[0]).unwrap();
     let backup = json!({ "to": "s3://bucket/woad", "every_seconds": 86_400, "keep_for_seconds": 2_592_000 });
     assert_eq!(sent, json!({ "backup": backup }));
     let lines: Vec<&str> = printed.lines().collect();
-    assert!(lines[0].starts_with("version 1, made 19") && lines[0].ends_with(" by local:0"), "{printed}");
+    assert!(lines[0].starts_with("version 1, created 19") && lines[0].ends_with(" by local:0"), "{printed}");
     let expected = [
         "backup.to        s3://bucket/woad",
         "backup.every     1 day",
@@ -100,10 +101,10 @@ fn settings_history_is_listed_and_rolled_back() {
     let lines: Vec<&str> = table.lines().collect();
     assert!(lines[1].starts_with("4 ") && lines[1].ends_with("local:0  backup.keep: 7 → 14"), "{table}");
     assert!(lines[2].ends_with("local:0  backup.every: - → 1 hour"), "{table}");
-    assert!(lines[3].ends_with("the version before it is not kept any more"), "{table}");
+    assert!(lines[3].ends_with("the previous version is no longer stored"), "{table}");
 
     let (code, text) = exit_code_and_stderr(&run(&node, &["rollback", "2"]));
-    assert!(code == 2 && text.contains("Version 2 has no schedule of backups"), "{text}");
+    assert!(code == 2 && text.contains("Version 2 has no backup schedule"), "{text}");
     let node = FakeNode::with_responses(&[(200, &history), (200, &settings_response(5, Some(7)).to_string())]);
     assert!(stdout_of(&run(&node, &["rollback", "3"])).starts_with("version 5, "));
     let place = "/v1/cluster/settings";

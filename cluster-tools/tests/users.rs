@@ -60,8 +60,9 @@ fn body_matches(actual: &Value, expected: &Value) -> bool {
     match (actual, expected) {
         (Value::Object(actual), Value::Object(expected)) => {
             let empty = |value: &Value| value == "" || value == false || value == 0;
-            let member =
-                |(name, value): (&String, &Value)| expected.get(name).map_or(empty(value), |it| body_matches(value, it));
+            let member = |(name, value): (&String, &Value)| {
+                expected.get(name).map_or(empty(value), |it| body_matches(value, it))
+            };
             actual.iter().all(member) && expected.keys().all(|name| actual.contains_key(name))
         }
         (Value::Array(actual), Value::Array(expected)) => {
@@ -82,10 +83,10 @@ fn every_command_is_one_request() {
         ("user restore vo alice", "POST /v1/realms/vo/users/name%3Aalice/restore"),
         ("user set-end-time vo alice never", "DELETE /v1/realms/vo/users/name%3Aalice/end-time"),
         ("user grant vo alice reader", "PUT /v1/realms/vo/users/name%3Aalice/authorities/reader"),
-        ("user withdraw vo alice administrator", "DELETE /v1/realms/vo/users/name%3Aalice/authorities/administrator"),
+        ("user revoke vo alice administrator", "DELETE /v1/realms/vo/users/name%3Aalice/authorities/administrator"),
         ("user sessions vo alice", "GET /v1/realms/vo/users/name%3Aalice/sessions"),
-        ("user sessions vo alice --end-all", "DELETE /v1/realms/vo/users/name%3Aalice/sessions"),
-        ("user sessions vo alice --end x/y", "DELETE /v1/realms/vo/users/name%3Aalice/sessions/x%2Fy"),
+        ("user sessions vo alice --terminate-all", "DELETE /v1/realms/vo/users/name%3Aalice/sessions"),
+        ("user sessions vo alice --terminate x/y", "DELETE /v1/realms/vo/users/name%3Aalice/sessions/x%2Fy"),
         ("group show vo a/b", "GET /v1/realms/vo/groups/name%3Aa%2Fb"),
         ("group delete vo a/b --yes", "DELETE /v1/realms/vo/groups/name%3Aa%2Fb"),
         ("member add vo a/b alice", "PUT /v1/realms/vo/groups/name%3Aa%2Fb/members/name%3Aalice"),
@@ -193,7 +194,7 @@ fn held_end_dates_are_listed_applied_and_dropped() {
     assert!(exit_code(&unasked) != 0 && stderr_of(&unasked).contains("--yes"), "{}", stderr_of(&unasked));
     let node = FakeNode::with_response(200, &settled.to_string());
     let applied = stdout_of(&run(node.socket(), "user held-end-dates --realm vo --apply --yes"));
-    assert_eq!(applied, "2 put back, 1 dropped\nalice stays held: the reason\n");
+    assert_eq!(applied, "2 applied, 1 dropped\nalice remains on hold: the reason\n");
     assert_eq!(exit_code(&run(node.socket(), "user held-end-dates vo --drop --yes")), 0);
     assert_eq!(node.requests(), ["POST /v1/realms/vo/held-end-dates/apply", "POST /v1/realms/vo/held-end-dates/drop"]);
 }
@@ -241,7 +242,7 @@ fn policy_update_changes_only_the_specified_fields() {
         ("--scope b --scope c --matching eq", json!({"scopes": ["b", "c"], "matching": "EQ"})),
         ("--all-scopes", json!({"scopes": null})),
         ("--user alice", json!({"group": null, "user": "alice"})),
-        ("--everybody", json!({"group": null})),
+        ("--all-users", json!({"group": null})),
     ] {
         let node = FakeNode::with_response(200, &policy.to_string());
         let output = run(node.socket(), &format!("policy update vo 2 {options}"));
@@ -264,7 +265,7 @@ fn policy_update_changes_only_the_specified_fields() {
 #[test]
 fn rejection_is_json_when_json_output_is_requested() {
     let node = FakeNode::with_response(404, &PROBLEM.replace("KIND", "no-such-user"));
-    let not_found = "there is no user alice in realm vo; woadctl user list --search TEXT finds people";
+    let not_found = "there is no user alice in realm vo; woadctl user list --search TEXT finds users";
     for (line, error) in [
         ("user show vo alice", not_found),
         ("user suspend vo alice", not_found),
@@ -294,7 +295,7 @@ fn name_conflict_identifies_the_existing_user() {
         (200, r#"{"users":[{"user_name":"marie"}]}"#),
     ]);
     let output = run(node.socket(), "user update vo ann --email m@x");
-    assert!(stderr_of(&output).contains("the e-mail address m@x is taken by marie"), "{}", stderr_of(&output));
+    assert!(stderr_of(&output).contains("the email address m@x is taken by marie"), "{}", stderr_of(&output));
 }
 
 #[test]
@@ -302,7 +303,7 @@ fn non_empty_group_error_lists_its_members() {
     let group = r#"{"full_name":"atlas","member_count":207,"members":["ann","bob"],"subgroups":["production"]}"#;
     let node = FakeNode::with_responses(&[(409, &PROBLEM.replace("KIND", "not-empty")), (200, group)]);
     let output = run(node.socket(), "group delete vo atlas --yes");
-    assert!(stderr_of(&output).contains("207: ann, bob, …; groups below it: production"), "{}", stderr_of(&output));
+    assert!(stderr_of(&output).contains("207: ann, bob, …; subgroups: production"), "{}", stderr_of(&output));
     let table = stdout_of(&run(node.socket(), "group show vo atlas"));
     assert!(table.contains("members    207: ann, bob, …\n"), "{table}");
 }
@@ -375,7 +376,11 @@ fn only_the_link_is_printed() {
     for line in ["admin create --realm vo --user-name root --email a@x", "user link vo root"] {
         let output = run(node.socket(), line);
         assert_eq!(stdout_of(&output), "https://iam.example.org/link/t0ken\n", "{line}");
-        assert!(stderr_of(&output).contains("good once") && !stderr_of(&output).contains("t0ken"), "{}", stderr_of(&output));
+        assert!(
+            stderr_of(&output).contains("valid once") && !stderr_of(&output).contains("t0ken"),
+            "{}",
+            stderr_of(&output)
+        );
     }
     assert_eq!(
         request_body(&node, 0),
@@ -384,7 +389,10 @@ fn only_the_link_is_printed() {
 
     let node = FakeNode::with_response(409, &PROBLEM.replace("KIND", "has-administrator"));
     assert_eq!(exit_code(&run(node.socket(), "admin create --realm vo")), 1);
-    assert_eq!(request_body(&node, 0), json!({"user_name": "admin", "email": "", "given": "", "family": "", "another": false}));
+    assert_eq!(
+        request_body(&node, 0),
+        json!({"user_name": "admin", "email": "", "given": "", "family": "", "another": false})
+    );
 
     // The response to a request that was repeated with the same idempotency key has no link to show.
     let node = FakeNode::with_response(201, r#"{"user":{"user_name":"root"},"note":"made by an earlier request"}"#);
@@ -447,19 +455,23 @@ fn import_creates_groups_before_memberships_and_reports_errors_by_line() {
     let full_names: Vec<Value> = [0, 1].map(|index| request_body(&node, index)["full_name"].clone()).to_vec();
     assert_eq!(full_names, ["a", "a/b"]);
     assert_eq!(node.bodies()[4], r#"{"ends_ms":1801396800000}"#);
-    let names = "its kind is none of group, user, membership, manager";
+    let names = "its kind must be one of group, user, membership, manager";
     let expected = json!({
         "group": {"created": 1, "existed": 1}, "user": {"created": 0, "existed": 0},
         "membership": {"created": 1, "existed": 1}, "manager": {"created": 0, "existed": 0},
         "errors": [
             {"line": 2, "kind": "user", "why": "in plain words"},
             {"line": 3, "kind": null, "why": names},
-            {"line": 7, "kind": "manager", "why": "user and group are needed, each by name or id"},
+            {"line": 7, "kind": "manager", "why": "user and group are required, each as a name or id"},
             {"line": 8, "kind": "membership", "why": "unknown field `until`: a membership has user, group, starts and ends"},
         ]
     });
     assert_eq!(serde_json::from_str::<Value>(&stdout_of(&output)).unwrap(), expected);
-    assert!(stderr_of(&output).contains("groups: 2 of 2") && stderr_of(&output).contains("4 lines"), "{}", stderr_of(&output));
+    assert!(
+        stderr_of(&output).contains("groups: 2 of 2") && stderr_of(&output).contains("4 lines"),
+        "{}",
+        stderr_of(&output)
+    );
     assert!(!stderr_of(&output).contains("s3cret") && !stdout_of(&output).contains("s3cret"));
 }
 
@@ -493,7 +505,7 @@ fn erase_waits_for_completion_and_reports_what_was_removed() {
     assert_eq!((exit_code(&output), &*stdout_of(&output)), (0, "erased: 3 sessions\n"), "{}", stderr_of(&output));
     let requests = "GET /v1/realms/vo/erasures/x1";
     assert_eq!(node.requests(), ["DELETE /v1/realms/vo/users/name%3Aalice?erase=true", requests, requests]);
-    assert!(stderr_of(&output).contains("the audit log calls them x1"), "{}", stderr_of(&output));
+    assert!(stderr_of(&output).contains("the audit log now refers to the user as x1"), "{}", stderr_of(&output));
 }
 
 #[test]
@@ -513,7 +525,7 @@ fn import_retries_until_the_outcome_is_known() {
     // If the node can't be reached at all, the import stops immediately.
     let output = run(&dir.path().join("none"), &format!("import --realm vo --file {}", file.display()));
     assert_eq!(exit_code(&output), 3, "{}", stderr_of(&output));
-    assert!(stderr_of(&output).contains("goes on from there"), "{}", stderr_of(&output));
+    assert!(stderr_of(&output).contains("resumes from there"), "{}", stderr_of(&output));
 }
 
 #[test]

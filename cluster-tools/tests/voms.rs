@@ -97,7 +97,7 @@ fn signer_files_are_sent_and_pending_certificate_shows_its_lsc_file() {
     assert_eq!(alone.status.code(), Some(2), "a certificate without its key");
 
     let printed = stdout_of(&run(&node, &["voms", "import-certificate", "vo", "cms", "--certificate", &certificate]));
-    let lsc = "/etc/grid-security/vomsdir/cms/v.example.lsc for the one that waits:\n/CN=v\n/CN=CA 2\n";
+    let lsc = "/etc/grid-security/vomsdir/cms/v.example.lsc for the pending certificate:\n/CN=v\n/CN=CA 2\n";
     assert!(printed.ends_with(lsc) && printed.contains("! it waits"), "{printed}");
 }
 
@@ -106,5 +106,5 @@ fn vo_creation_without_response_has_unknown_outcome() {
     let line = ["voms", "create", "vo", "cms", "--host", "v.example", "--port", "15000", "--idempotency-key", "k1"];
     let failed = run(&FakeNode::without_response(), &line);
     let text = String::from_utf8_lossy(&failed.stderr);
-    assert!(failed.status.code() == Some(4) && text.contains("--idempotency-key k1 makes nothing twice"), "{text}");
+    assert!(failed.status.code() == Some(4) && text.contains("--idempotency-key k1 creates no duplicate"), "{text}");
 }

@@ -1,9 +1,9 @@
 //! Client for a node's admin API: JSON over its operations socket or its operations listener.
 
-mod resolver;
 mod pagination;
 mod reference;
 mod remote;
+mod resolver;
 mod stream;
 mod subject;
 mod unix;
@@ -21,7 +21,7 @@ use tokio::time::sleep;
 use woad_admin_api::Endpoint;
 
 pub(crate) use pagination::Paginator;
-pub(crate) use reference::{is_id, format_reference};
+pub(crate) use reference::{format_reference, is_id};
 pub(crate) use remote::RemoteTransport;
 pub(crate) use subject::RequestSubject;
 

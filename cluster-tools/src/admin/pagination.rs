@@ -61,7 +61,8 @@ impl<'a, F: Fn() -> ApiCall> Paginator<'a, F> {
             let call = count.iter().fold((self.build_call)(), |call, count| call.query("count", &count.to_string()));
             self.after.iter().fold(call, |call, after| call.query("after", after))
         };
-        let response = if self.retry { self.admin.call_with_retries(call).await } else { self.admin.call(call()).await };
+        let response =
+            if self.retry { self.admin.call_with_retries(call).await } else { self.admin.call(call()).await };
         let mut response = response?;
         let Some(Value::Array(entries)) = response.get_mut(self.list_key).map(Value::take) else {
             return Err(CliError::InvalidResponse);
@@ -83,7 +84,9 @@ impl<'a, F: Fn() -> ApiCall> Paginator<'a, F> {
             if remaining == Some(0) {
                 break;
             }
-            let Some(page) = self.fetch_page(remaining.map(|remaining| remaining.min(MAX_PAGE_SIZE))).await? else { break };
+            let Some(page) = self.fetch_page(remaining.map(|remaining| remaining.min(MAX_PAGE_SIZE))).await? else {
+                break;
+            };
             entries.extend(page);
         }
         Ok(PartialList { entries, next: self.after, total: self.total })

@@ -14,7 +14,7 @@ use zeroize::Zeroizing;
 
 use super::resolver::FailoverResolver;
 use super::stream::StreamingResponse;
-use super::{RESPONSE_TIMEOUT, RawResponse, CONNECT_TIMEOUT, ApiCall, MAX_RESPONSE_BYTES, TransportError, parse_age};
+use super::{ApiCall, CONNECT_TIMEOUT, MAX_RESPONSE_BYTES, RESPONSE_TIMEOUT, RawResponse, TransportError, parse_age};
 use crate::connection::ConnectionArgs;
 use crate::error::{CliError, describe_io_error};
 
@@ -72,7 +72,8 @@ impl RemoteTransport {
             builder = builder.tls_certs_only(roots);
         }
         let client = builder.build().map_err(|error| CliError::Usage(format!("--url: TLS: {error}")))?;
-        let (token, has_custom_ca) = (load_token_header(connection.token_file.as_deref())?, connection.ca_file.is_some());
+        let (token, has_custom_ca) =
+            (load_token_header(connection.token_file.as_deref())?, connection.ca_file.is_some());
         Ok(Self { base, resolver, client, token, has_custom_ca })
     }
 
@@ -91,7 +92,11 @@ impl RemoteTransport {
         let read_error = |_| TransportError { target: location.clone(), reason: "no response".to_owned(), sent: true };
         let body = response.bytes().await.map_err(read_error)?;
         if body.len() > MAX_RESPONSE_BYTES {
-            return Err(TransportError { target: location, reason: "the response is too large".to_owned(), sent: true });
+            return Err(TransportError {
+                target: location,
+                reason: "the response is too large".to_owned(),
+                sent: true,
+            });
         }
         Ok(RawResponse { status, body, age })
     }
@@ -149,21 +154,24 @@ fn find_tls_error<'a>(cause: &'a (dyn Error + 'static)) -> Option<&'a rustls::Er
 
 /// Describes what is wrong with the server's certificate or the handshake, and how to fix it.
 fn describe_tls_error(error: &rustls::Error, has_custom_ca: bool) -> String {
-    use rustls::{CertificateError as Fault, Error as Tls};
+    use rustls::{CertificateError, Error as Tls};
     match error {
-        Tls::InvalidCertificate(Fault::UnknownIssuer) if has_custom_ca => {
+        Tls::InvalidCertificate(CertificateError::UnknownIssuer) if has_custom_ca => {
             "the server certificate is not signed by the CA in --ca-file".to_owned()
         }
-        Tls::InvalidCertificate(Fault::UnknownIssuer) => {
-            "the server certificate is signed by a CA that this machine does not trust; pass the CA with --ca-file".to_owned()
+        Tls::InvalidCertificate(CertificateError::UnknownIssuer) => {
+            "the server certificate is signed by a CA that this machine does not trust; pass the CA with --ca-file"
+                .to_owned()
         }
-        Tls::InvalidCertificate(Fault::Expired | Fault::ExpiredContext { .. }) => {
+        Tls::InvalidCertificate(CertificateError::Expired | CertificateError::ExpiredContext { .. }) => {
             "the server certificate has expired, or this machine's clock is wrong".to_owned()
         }
-        Tls::InvalidCertificate(Fault::NotValidForName | Fault::NotValidForNameContext { .. }) => {
-            "the server certificate is for another host name; use that name in --url".to_owned()
+        Tls::InvalidCertificate(
+            CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. },
+        ) => "the server certificate is for another host name; use that name in --url".to_owned(),
+        Tls::InvalidMessage(_) => {
+            "the server does not use TLS; if this is the port of a tunnel, use http://".to_owned()
         }
-        Tls::InvalidMessage(_) => "the server does not use TLS; if this is the port of a tunnel, use http://".to_owned(),
         other => format!("TLS connection failed: {other}"),
     }
 }
@@ -257,7 +265,7 @@ mod tests {
             let mut connection = rustls::ServerConnection::new(std::sync::Arc::new(config)).unwrap();
             let _ = connection.complete_io(&mut stream);
         });
-        assert!(message.await.contains("name the authority by --ca-file"));
+        assert!(message.await.contains("pass the CA with --ca-file"));
 
         let message = error_from_listener("http", |mut stream| {
             use std::io::{Read as _, Write as _};

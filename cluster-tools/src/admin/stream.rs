@@ -27,7 +27,8 @@ impl AdminClient {
             Transport::Unix(path) => unix::stream(path, &call).await,
             Transport::Remote(remote) => remote.stream(&call).await,
         };
-        let mut response = response.map_err(|error| CliError::Unreachable { endpoint: error.target, reason: error.reason })?;
+        let mut response =
+            response.map_err(|error| CliError::Unreachable { endpoint: error.target, reason: error.reason })?;
         if response.status == 200 {
             return Ok(response.chunks);
         }

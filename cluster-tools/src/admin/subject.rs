@@ -115,11 +115,15 @@ mod tests {
         let mut explain = ApiCall::new(&realm::EXPLAIN_TOKEN, &["vo"]);
         explain.body = Some(json!({"client": "job"}));
         let subject = RequestSubject::from_call(&explain);
-        assert!(subject.not_found_message("no-such-client").unwrap().starts_with("there is no client job in realm vo; "));
+        assert!(
+            subject.not_found_message("no-such-client").unwrap().starts_with("there is no client job in realm vo; ")
+        );
         assert_eq!(subject.innermost().as_deref(), Some("realm vo"));
         let search = ApiCall::new(&cluster::SEARCH_REALM_EVENTS, &["vo"]).query("event", "x").query("person", "al ice");
         let subject = RequestSubject::from_call(&search);
-        assert!(subject.not_found_message("no-such-user").unwrap().starts_with("there is no user al ice in realm vo; "));
+        assert!(
+            subject.not_found_message("no-such-user").unwrap().starts_with("there is no user al ice in realm vo; ")
+        );
         assert_eq!(subject.innermost().as_deref(), Some("realm vo"));
         let erase = ApiCall::new(&cluster::ERASE_REALM_EVENT, &["vo", "17"]);
         assert_eq!(RequestSubject::from_call(&erase).innermost().as_deref(), Some("event 17"));

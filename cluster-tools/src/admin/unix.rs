@@ -13,8 +13,8 @@ use tokio::net::UnixStream;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-use super::stream::{StreamingResponse, IDLE_TIMEOUT};
-use super::{RESPONSE_TIMEOUT, RawResponse, CONNECT_TIMEOUT, ApiCall, MAX_RESPONSE_BYTES, TransportError, parse_age};
+use super::stream::{IDLE_TIMEOUT, StreamingResponse};
+use super::{ApiCall, CONNECT_TIMEOUT, MAX_RESPONSE_BYTES, RESPONSE_TIMEOUT, RawResponse, TransportError, parse_age};
 use crate::error::describe_io_error;
 
 /// A response and its connection, which is closed on drop.

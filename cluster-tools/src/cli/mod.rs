@@ -3,15 +3,18 @@
 mod completion;
 mod dispatch;
 mod examples;
+mod help;
+#[cfg(test)]
+mod old_names_test;
 mod realm_arg;
 mod tree;
 
 use clap::{Parser, Subcommand};
 
 use crate::commands::{
-    app_policy, app_role, audit, backup, client, cluster, config, exchange, explain, export, group, source, import,
-    invitation, key, email_template, lifecycle, log, email, member, organisation, policy, realm, subscription, registration, report,
-    restore, review, role, aup, scope, settings, setup, support, token, top, upgrade, user, voms,
+    app_policy, app_role, audit, aup, backup, client, cluster, config, email, email_template, exchange, explain,
+    export, group, import, invitation, key, lifecycle, log, member, organisation, policy, realm, registration, report,
+    restore, review, role, scope, settings, setup, source, subscription, support, token, top, upgrade, user, voms,
 };
 use crate::connection::ConnectionArgs;
 use crate::demo;
@@ -19,20 +22,21 @@ use crate::output::{ColourMode, OutputFormat};
 
 pub(crate) use dispatch::run;
 pub(crate) use realm_arg::{ParsedCli, PendingCli, parse_args};
-pub(crate) use tree::{build_command, declared_command};
+use tree::declared_command;
 
 const AFTER_HELP: &str = "\
-The realm:
-  It is a command's first word: woadctl user show vo alice. Where a word is missing, it is the realm that was left out, \
-    and is taken from --realm, from the variable WOAD_REALM, or is the only one there is:
-  woadctl user show alice --realm vo
+Selecting a realm:
+  Pass the realm as the first argument, with --realm, or in WOAD_REALM. You can omit it if there is
+  only one realm. Without a realm on the command line, audit uses the cluster's own audit log.
+    woadctl user show vo alice
+    woadctl user show alice --realm vo
 
 Exit codes:
-  0  done
-  1  refused, or failed; nothing happened
-  2  the command line can't be used
-  3  no node answers, or it can't now; nothing happened
-  4  whether it happened is not known";
+  0  success
+  1  the request was rejected or failed; nothing was changed
+  2  the command line is invalid
+  3  no node responded, or the node is temporarily unavailable; nothing was changed
+  4  the outcome is unknown";
 
 /// Administer a cluster of Woad nodes.
 #[derive(Parser)]
@@ -78,8 +82,8 @@ pub(crate) enum CliCommand {
     /// Manage realms. Each is an issuer with its own keys and clients.
     #[command(subcommand)]
     Realm(realm::RealmCommand),
-    /// Manage the clients of a realm.
-    #[command(subcommand)]
+    /// Manage the clients (applications) of a realm.
+    #[command(subcommand, aliases = ["application", "applications"])]
     Client(Box<client::ClientCommand>),
     /// Manage the users of a realm.
     #[command(subcommand)]
@@ -114,8 +118,8 @@ pub(crate) enum CliCommand {
     #[command(subcommand)]
     Review(review::ReviewCommand),
     /// Manage event subscriptions: webhooks, Shared Signals streams and SCIM targets.
-    #[command(subcommand)]
-    Receiver(subscription::SubscriptionCommand),
+    #[command(subcommand, alias = "receiver")]
+    Subscription(subscription::SubscriptionCommand),
     /// Manage organisations: groups with their own email domains, branding and identity source.
     #[command(subcommand, alias = "organization")]
     Organisation(organisation::OrganisationCommand),
@@ -123,17 +127,17 @@ pub(crate) enum CliCommand {
     #[command(subcommand)]
     Lifecycle(lifecycle::LifecycleCommand),
     /// Manage the acceptable use policy (AUP) that all users must sign.
-    #[command(subcommand, aliases = ["rule", "aup"])]
-    Rules(Box<aup::AupCommand>),
+    #[command(subcommand, aliases = ["rules", "rule"])]
+    Aup(Box<aup::AupCommand>),
     /// Manage registration requests.
     #[command(subcommand)]
     Registration(registration::RegistrationCommand),
     /// Manage invitations, which let users join through an emailed link without approval.
-    #[command(subcommand, alias = "invitation")]
-    Invite(invitation::InvitationCommand),
+    #[command(subcommand, alias = "invite")]
+    Invitation(invitation::InvitationCommand),
     /// Manage identity sources: the directories and identity providers that users come from.
-    #[command(subcommand, aliases = ["identity-manager", "identity-managers"])]
-    Idm(source::SourceCommand),
+    #[command(subcommand, aliases = ["idm", "identity-manager", "identity-managers"])]
+    Source(source::SourceCommand),
     /// Manage scope policies, which control the scopes that users can get in their tokens.
     #[command(subcommand)]
     Policy(policy::PolicyCommand),
@@ -153,7 +157,8 @@ pub(crate) enum CliCommand {
     /// interruption.
     Import(Box<import::ImportArgs>),
     /// Send the same read requests to the old server and to this one, and list the differences.
-    Rehearse(Box<crate::commands::compare::CompareArgs>),
+    #[command(alias = "rehearse")]
+    Compare(Box<crate::commands::compare::CompareArgs>),
     /// Export the users and groups of a realm as JSON lines. Passwords are never exported.
     Export(export::ExportRealmArgs),
     /// Search, export and verify the audit log.
@@ -168,12 +173,13 @@ pub(crate) enum CliCommand {
     #[command(subcommand)]
     Log(log::LogCommand),
     /// Customise the email templates of a realm.
-    #[command(subcommand)]
-    Letter(email_template::EmailTemplateCommand),
+    #[command(subcommand, alias = "letter")]
+    EmailTemplate(email_template::EmailTemplateCommand),
     /// Test email delivery, and manage outgoing emails.
-    #[command(subcommand)]
-    Mail(email::EmailCommand),
-    /// Test webhook delivery, and manage outgoing webhooks.
+    #[command(subcommand, aliases = ["mail", "mails"])]
+    Email(email::EmailCommand),
+    /// Show and retry the webhook messages in the outbox, and test delivery. To set up a webhook, use `subscription
+    /// create`.
     #[command(subcommand)]
     Webhook(email::WebhookCommand),
     /// Write a diagnostic archive for developers, without secrets or the names of users.
@@ -218,7 +224,7 @@ mod tests {
             "cluster transfer --to 2",
             "upgrade plan",
             "upgrade finalise --yes",
-            "backup extract --from s3://bucket/w --bundle f --credentials c --group a/b --to f --deleted-people",
+            "backup extract --from s3://bucket/w --bundle f --credentials c --group a/b --to f --deleted-users",
             "settings show",
             "settings set backup.to=/srv/backup backup.every=24h",
             "settings unset backup --yes",
@@ -234,7 +240,7 @@ mod tests {
             "client show vo id",
             "client update vo id --scope openid --allow-introspection false",
             "client delete vo id --yes",
-            "client rotate-secret vo id --end-tokens --yes",
+            "client rotate-secret vo id --revoke-tokens --yes",
             "key list vo",
             "realm update vo --display-name VO --logo-file logo.png --session-idle-seconds 600",
             "user create vo alice --given Alice --family Doe --email a@example.org --password-file -",
@@ -255,10 +261,10 @@ mod tests {
             "user list vo --stale --authority administrator",
             "user set-end-time vo alice never",
             "user grant vo alice administrator",
-            "user withdraw vo alice reader",
+            "user revoke vo alice reader",
             "user set-password vo alice --file -",
             "user link vo alice --ttl 30m",
-            "user sessions vo alice --end-all",
+            "user sessions vo alice --terminate-all",
             "user delete vo alice --yes",
             "group create vo atlas/production --description d --label wlcg.optional-group",
             "group list vo",
@@ -272,21 +278,21 @@ mod tests {
             "admin create --realm vo --user-name root --email a@example.org --another",
             "policy create vo --rule deny --scope storage.modify:/ --matching path --group atlas",
             "policy list vo",
-            "exchange permit vo --from app --to fts --scope storage.read:/",
-            "exchange deny vo --from-scope scim:read",
+            "exchange create vo --rule permit --from app --to fts --scope storage.read:/",
+            "exchange create vo --rule deny --from-scope scim:read",
             "exchange list vo",
             "key list vo",
-            "key rotate vo --alg es256 --at-once --yes",
-            "key withdraw vo es256-1 --yes",
+            "key rotate vo --alg es256 --immediately --yes",
+            "key revoke vo es256-1 --yes",
             "exchange delete vo 2 --yes",
             "scope create vo jobs --path --restricted",
-            "letter set vo invitation --language de --file -",
-            "letter preview vo invitation",
+            "email-template update vo invitation --language de --file -",
+            "email-template preview vo invitation",
             "scope list vo",
             "scope update vo 1 --default",
             "scope delete vo 1 --yes",
             "policy show vo 2",
-            "policy update vo 2 --rule permit --all-scopes --everybody",
+            "policy update vo 2 --rule permit --all-scopes --all-users",
             "group move vo a/b --to c",
             "group move vo a/b --top",
             "user attribute set vo alice shell=sh",
@@ -361,7 +367,7 @@ mod tests {
             "user create vo",
             "user set-end-time vo alice tomorrow",
             "user grant vo alice root",
-            "user sessions vo alice --end x --end-all",
+            "user sessions vo alice --terminate x --terminate-all",
             "user link vo alice --ttl 0s",
             "role grant vo auditor",
             "role grant vo auditor --user a --group b",
@@ -371,7 +377,7 @@ mod tests {
             "policy create vo",
             "policy update vo two --rule deny",
             "policy update vo 2 --scope a --all-scopes",
-            "policy update vo 2 --user a --everybody",
+            "policy update vo 2 --user a --all-users",
             "group move vo a",
             "group move vo a --to b --top",
             "user attribute set vo alice shell",

@@ -2,6 +2,8 @@
 //!
 //! The realm is either the first positional argument or the option `--realm`, and the parser requires it. If it is
 //! missing, it is inserted and the line is parsed again. A complete command line is therefore never reinterpreted.
+//!
+//! Every command accepts the realm in both forms: the one that it does not declare is rewritten to the other.
 
 use std::ffi::{OsStr, OsString};
 
@@ -9,7 +11,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ArgMatches, Command, Error, FromArgMatches as _};
 
 use super::Cli;
-use super::tree::{REALM_OPTION, REALM_ARG, build_command};
+use super::tree::{REALM_ARG, REALM_OPTION, build_command};
 
 /// Stands in for the realm until it is known.
 const PLACEHOLDER_REALM: &str = "realm";
@@ -32,13 +34,23 @@ pub(crate) struct PendingCli {
 
 /// The position of the realm in a command line.
 #[derive(Clone)]
-struct RealmSlot {
+pub(super) struct RealmSlot {
     /// The number of arguments before the realm, up to the end of the command's name.
     position: usize,
     /// Whether the realm is a positional argument instead of an option.
     is_positional: bool,
+    /// Whether the command needs a realm. If not, no default is inserted.
+    is_required: bool,
     /// The names of the other required positional arguments, such as `user`.
     other_positionals: Vec<String>,
+}
+
+/// The arguments of a command line, after its realm has been put where the parser expects it.
+pub(super) struct MatchedLine {
+    pub(super) matches: ArgMatches,
+    /// The line without a realm, if `matches` only has a placeholder for it.
+    pub(super) pending: Option<(Vec<OsString>, RealmSlot)>,
+    realm_hint: Option<String>,
 }
 
 /// Parses a command line. `default_realm` is used if the line has no realm.
@@ -47,26 +59,54 @@ struct RealmSlot {
 /// When the command line is invalid, or asks for help.
 pub(crate) fn parse_args(argv: Vec<OsString>, default_realm: Option<&OsStr>) -> Result<ParsedCli, Error> {
     let command = build_command();
-    let (argv, slot) = locate_realm(&command, normalise_word_order(&command, argv));
-    let complete = |cli| ParsedCli::Complete(Box::new(cli));
-    let Some(slot) = slot else { return parse(&command, &argv).map(complete) };
+    let MatchedLine { matches, pending, realm_hint } = match_args(&command, argv, default_realm)?;
+    let cli = Cli { realm_hint, ..to_cli(&command, matches)? };
+    Ok(match pending {
+        None => ParsedCli::Complete(Box::new(cli)),
+        Some((argv, slot)) => ParsedCli::MissingRealm(Box::new(PendingCli { cli, argv, slot })),
+    })
+}
+
+/// Matches a command line against the command tree, in whichever way it specifies the realm.
+pub(super) fn match_args(
+    root: &Command,
+    argv: Vec<OsString>,
+    default_realm: Option<&OsStr>,
+) -> Result<MatchedLine, Error> {
+    let (argv, command, slot) = locate_realm(root, normalise_word_order(root, argv));
+    let parse = |argv: &[OsString]| root.clone().try_get_matches_from(argv);
+    let complete = |matches| MatchedLine { matches, pending: None, realm_hint: None };
+    let Some(slot) = slot else { return parse(&argv).map(complete) };
     let has_realm_option =
         slot.option_args(&argv).any(|word| word == "--realm" || word.as_encoded_bytes().starts_with(b"--realm="));
     if has_realm_option && slot.is_positional {
-        let matches = command.clone().try_get_matches_from(slot.insert_realm(&argv, OsStr::new(PLACEHOLDER_REALM))?)?;
+        let matches = parse(&slot.insert_realm(&argv, OsStr::new(PLACEHOLDER_REALM))?)?;
         let realm = find_realm_option(&matches).unwrap_or_default();
-        return parse(&command, &slot.insert_realm(&argv, &realm)?).map(complete);
+        return parse(&slot.insert_realm(&argv, &realm)?).map(complete);
     }
-    let missing = match parse(&command, &argv) {
-        Err(error) if error.kind() == ErrorKind::MissingRequiredArgument && !has_realm_option => error,
-        parsed => return parsed.map(|cli| complete(Cli { realm_hint: slot.hint(), ..cli })),
+    let error = match parse(&argv) {
+        Ok(matches) => return Ok(MatchedLine { realm_hint: slot.hint(), ..complete(matches) }),
+        Err(error) if has_realm_option || !error.use_stderr() => return Err(error),
+        Err(error) => error,
     };
-    let cli = match parse(&command, &slot.insert_realm(&argv, default_realm.unwrap_or(OsStr::new(PLACEHOLDER_REALM)))?) {
+    if let Some(index) = slot.find_leading_realm(command, &argv) {
+        let mut rest = argv;
+        let realm = rest.remove(index);
+        return match parse(&slot.insert_realm(&rest, &realm)?) {
+            // The word is more likely a misspelt subcommand than a realm.
+            Err(other) if command.has_subcommands() && other.use_stderr() => Err(error),
+            parsed => parsed.map(complete),
+        };
+    }
+    if error.kind() != ErrorKind::MissingRequiredArgument || !slot.is_required {
+        return Err(error);
+    }
+    let matches = match parse(&slot.insert_realm(&argv, default_realm.unwrap_or(OsStr::new(PLACEHOLDER_REALM)))?) {
         // The realm is present, so another argument is missing.
-        Err(error) if error.kind() == ErrorKind::UnknownArgument => return Err(missing),
+        Err(other) if other.kind() == ErrorKind::UnknownArgument => return Err(error),
         parsed => parsed?,
     };
-    Ok(if default_realm.is_some() { complete(cli) } else { ParsedCli::MissingRealm(Box::new(PendingCli { cli, argv, slot })) })
+    Ok(MatchedLine { pending: default_realm.is_none().then_some((argv, slot)), ..complete(matches) })
 }
 
 impl PendingCli {
@@ -75,7 +115,9 @@ impl PendingCli {
     /// # Errors
     /// When `realm` is not a valid argument.
     pub(crate) fn with_realm(self, realm: &str) -> Result<Cli, Error> {
-        parse(&build_command(), &self.slot.insert_realm(&self.argv, OsStr::new(realm))?)
+        let command = build_command();
+        let argv = self.slot.insert_realm(&self.argv, OsStr::new(realm))?;
+        to_cli(&command, command.clone().try_get_matches_from(argv)?)
     }
 }
 
@@ -83,6 +125,26 @@ impl RealmSlot {
     /// Returns the arguments that may be options of the command.
     fn option_args<'a>(&self, argv: &'a [OsString]) -> impl Iterator<Item = &'a OsString> {
         argv.iter().skip(self.position).take_while(|word| *word != "--")
+    }
+
+    /// Returns the index of the first positional argument, if the command declares the realm as an option and the line
+    /// has more positional arguments than the command takes.
+    fn find_leading_realm(&self, command: &Command, argv: &[OsString]) -> Option<usize> {
+        if self.is_positional {
+            return None;
+        }
+        let mut positionals = Vec::new();
+        let mut words = argv.iter().map(|word| word.to_string_lossy()).enumerate().skip(self.position);
+        while let Some((index, word)) = words.next() {
+            if word == "--" {
+                positionals.extend(words.by_ref().map(|(index, _)| index));
+            } else if word == "-" || !word.starts_with('-') {
+                positionals.push(index);
+            } else if takes_separate_value(command, &word) {
+                words.next();
+            }
+        }
+        positionals.first().copied().filter(|_| positionals.len() > command.get_positionals().count())
     }
 
     /// Returns the hint for a first argument that turns out not to be a realm: it may be the first of several users.
@@ -109,8 +171,7 @@ impl RealmSlot {
     }
 }
 
-fn parse(command: &Command, argv: &[OsString]) -> Result<Cli, Error> {
-    let mut matches = command.clone().try_get_matches_from(argv)?;
+fn to_cli(command: &Command, mut matches: ArgMatches) -> Result<Cli, Error> {
     Cli::from_arg_matches_mut(&mut matches).map_err(|error| error.with_cmd(command))
 }
 
@@ -143,7 +204,8 @@ fn normalise_word_order(root: &Command, mut argv: Vec<OsString>) -> Vec<OsString
     let is_verb = root.find_subcommand(verb).is_none();
     if is_verb && root.find_subcommand(noun).is_some_and(|noun| noun.find_subcommand(verb).is_some()) {
         let has_no_name = text(slot + 2).is_none_or(|next| next.starts_with('-'));
-        let is_list = verb == "get" && has_no_name;
+        let has_list = root.find_subcommand(noun).is_some_and(|noun| noun.find_subcommand("list").is_some());
+        let is_list = verb == "get" && has_no_name && has_list;
         argv.swap(slot, slot + 1);
         if let Some(verb) = argv.get_mut(slot + 1).filter(|_| is_list) {
             *verb = "list".into();
@@ -152,12 +214,12 @@ fn normalise_word_order(root: &Command, mut argv: Vec<OsString>) -> Vec<OsString
     argv
 }
 
-/// Finds the subcommand and the position of its realm, which is `None` if it needs no realm. A `--realm` before the
+/// Finds the subcommand and the position of its realm, which is `None` if it takes no realm. A `--realm` before the
 /// subcommand, where `kubectl` accepts `--namespace`, is moved after it.
-fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, Option<RealmSlot>) {
+fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, &Command, Option<RealmSlot>) {
     let (mut current, mut skip) = (root, false);
     let (mut start, mut moved): (Vec<OsString>, Vec<OsString>) = (Vec::new(), Vec::new());
-    let (mut argv, mut own_option) = (argv.into_iter(), None);
+    let (mut argv, mut first_argument) = (argv.into_iter(), None);
     start.extend(argv.next());
     while let Some(word) = argv.next() {
         if std::mem::take(&mut skip) {
@@ -175,7 +237,7 @@ fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, Option<R
         if current.is_subcommand_negates_reqs_set()
             && current.get_arguments().any(|arg| !arg.is_global_set() && option.is_some() && arg.get_long() == option)
         {
-            own_option = Some(word);
+            first_argument = Some(word);
             break;
         }
         start.push(word);
@@ -183,7 +245,13 @@ fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, Option<R
             skip = takes_separate_value(root, &text);
             continue;
         }
-        let Some(subcommand) = current.find_subcommand(&text) else { break };
+        let Some(subcommand) = current.find_subcommand(&text) else {
+            // In a command that can run without a subcommand, this word may be the realm.
+            if current.is_subcommand_negates_reqs_set() {
+                first_argument = start.pop();
+            }
+            break;
+        };
         current = subcommand;
         if !current.has_subcommands() {
             break;
@@ -191,9 +259,9 @@ fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, Option<R
     }
     let position = start.len();
     start.extend(moved);
-    start.extend(own_option);
+    start.extend(first_argument);
     start.extend(argv);
-    let realm = current.get_arguments().find(|arg| arg.get_id() == REALM_ARG && arg.is_required_set());
+    let realm = current.get_arguments().find(|arg| arg.get_id() == REALM_ARG);
     let others = current.get_positionals().filter(|arg| arg.get_id() != REALM_ARG && arg.is_required_set());
     let others = others.map(|arg| {
         arg.get_value_names()
@@ -201,14 +269,21 @@ fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, Option<R
             .map_or_else(|| arg.get_id().as_str().to_owned(), |name| name.to_lowercase())
     });
     let others = others.collect();
-    (start, realm.map(|realm| RealmSlot { position, is_positional: realm.is_positional(), other_positionals: others }))
+    let slot = realm.map(|realm| RealmSlot {
+        position,
+        is_positional: realm.is_positional(),
+        is_required: realm.is_required_set(),
+        other_positionals: others,
+    });
+    (start, current, slot)
 }
 
-/// Returns whether a global option takes the next argument as its value: `--socket PATH`, but not `--socket=PATH` or
+/// Returns whether an option of `command` takes the next argument as its value: `--socket PATH`, but not `--socket=PATH` or
 /// `-ojson`.
-fn takes_separate_value(root: &Command, word: &str) -> bool {
-    let arg = root.get_arguments().find(|arg| {
-        let long = arg.get_long().is_some_and(|name| word.strip_prefix("--") == Some(name));
+fn takes_separate_value(command: &Command, word: &str) -> bool {
+    let arg = command.get_arguments().find(|arg| {
+        let mut names = arg.get_long().into_iter().chain(arg.get_all_aliases().unwrap_or_default());
+        let long = names.any(|name| word.strip_prefix("--") == Some(name));
         long || arg.get_short().is_some_and(|name| word.strip_prefix('-') == Some(name.encode_utf8(&mut [0; 4])))
     });
     arg.is_some_and(|arg| arg.get_action().takes_values())
@@ -229,7 +304,8 @@ mod tests {
 
     /// Returns the realm and the user of a `user show` line. The realm is `?` if it still has to be looked up.
     fn parse_user_show(text: &str, default_realm: Option<&str>) -> (String, String) {
-        let (cli, is_complete) = match parse_line(text, default_realm).unwrap_or_else(|error| panic!("{text}: {error}")) {
+        let (cli, is_complete) = match parse_line(text, default_realm).unwrap_or_else(|error| panic!("{text}: {error}"))
+        {
             ParsedCli::Complete(cli) => (*cli, true),
             ParsedCli::MissingRealm(pending) => (pending.cli, false),
         };
@@ -281,7 +357,10 @@ mod tests {
         }
         for text in ["status", "get nodes", "nodes ls", "-o wide status"] {
             let Ok(ParsedCli::Complete(cli)) = parse_line(text, None) else { panic!("{text}") };
-            assert!(matches!(cli.command, cli::CliCommand::Cluster(crate::commands::cluster::ClusterCommand::Status)), "{text}");
+            assert!(
+                matches!(cli.command, cli::CliCommand::Cluster(crate::commands::cluster::ClusterCommand::Status)),
+                "{text}"
+            );
         }
         for text in ["get nothing", "burn users", "get"] {
             assert!(parse_line(text, Some("vo")).is_err(), "{text}");
@@ -311,7 +390,10 @@ mod tests {
         for text in ["export --file f", "import --file f", "explain token --client c", "admin create"] {
             assert!(matches!(parse_line(text, Some("vo")), Ok(ParsedCli::Complete(_))), "{text}");
             assert!(matches!(parse_line(text, None), Ok(ParsedCli::MissingRealm(_))), "{text}");
-            assert!(matches!(parse_line(&format!("{text} --realm vo"), Some("x")), Ok(ParsedCli::Complete(_))), "{text}");
+            assert!(
+                matches!(parse_line(&format!("{text} --realm vo"), Some("x")), Ok(ParsedCli::Complete(_))),
+                "{text}"
+            );
         }
     }
 
@@ -323,9 +405,12 @@ mod tests {
             ("user grant alice", None, MissingRequiredArgument, "<AUTHORITY>"),
             ("user grant alice root", Some("vo"), InvalidValue, "administrator"),
             ("user show --realm vo vo alice", None, UnknownArgument, "alice"),
-            ("group request refuse vo 1", None, MissingRequiredArgument, "--reason"),
+            ("group request reject vo 1", None, MissingRequiredArgument, "--reason"),
             ("user show alice --realm=-x", None, InvalidValue, "--realm"),
             ("user show alice", Some("-x"), InvalidValue, "--realm"),
+            ("export vo --realm other --out f", None, UnknownArgument, "vo"),
+            ("export vo", Some("other"), MissingRequiredArgument, "--out"),
+            ("audit list --user alice", Some("vo"), MissingRequiredArgument, "--realm"),
             ("cluster status --realm vo", None, UnknownArgument, "--realm"),
         ] {
             let Err(error) = parse_line(text, default_realm) else { panic!("{text}") };

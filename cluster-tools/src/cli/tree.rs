@@ -4,6 +4,7 @@ use clap::{Arg, Command, CommandFactory as _};
 
 use super::Cli;
 use super::examples::EXAMPLES;
+use super::help::with_grouped_commands;
 
 /// The ID of a command's realm argument, which is either its first positional argument or `--realm`.
 pub(super) const REALM_ARG: &str = "realm";
@@ -15,7 +16,7 @@ const VERB_ALIASES: [(&str, &[&str]); 4] =
     [("list", &["ls"]), ("show", &["get", "describe"]), ("delete", &["rm"]), ("remove", &["rm"])];
 /// Aliases that the help does not show. A noun has either `delete` or `remove`, and accepts both.
 const HIDDEN_VERB_ALIASES: [(&str, &str); 3] = [("delete", "remove"), ("remove", "delete"), ("update", "edit")];
-const NOUN_ALIASES: [(&str, &str); 16] = [
+const NOUN_ALIASES: [(&str, &str); 26] = [
     ("backup", "backups"),
     ("settings", "setting"),
     ("realm", "realms"),
@@ -28,22 +29,33 @@ const NOUN_ALIASES: [(&str, &str); 16] = [
     ("role", "roles"),
     ("policy", "policies"),
     ("key", "keys"),
-    ("mail", "mails"),
+    ("email", "emails"),
+    ("email-template", "email-templates"),
+    ("source", "sources"),
+    ("subscription", "subscriptions"),
+    ("invitation", "invitations"),
+    ("registration", "registrations"),
+    ("organisation", "organisations"),
+    ("app-role", "app-roles"),
+    ("review", "reviews"),
+    ("scope", "scopes"),
+    ("exchange", "exchanges"),
     ("webhook", "webhooks"),
     ("token", "tokens"),
     ("completion", "completions"),
 ];
 /// The width of help text in characters, unless the terminal is narrower.
-const MAX_HELP_WIDTH: usize = 100;
+pub(super) const MAX_HELP_WIDTH: usize = 100;
 /// Commands that do not connect to a node.
 const OFFLINE_COMMANDS: [&str; 4] = ["config", "demo", "completion", "man"];
 
 const REALM_ARG_HELP: &str = "Realm ID. Default: --realm, the variable WOAD_REALM, or the only realm";
-const REALM_OPTION_HELP: &str = "Realm ID. Default: the variable WOAD_REALM, or the only realm";
+const REALM_OPTION_HELP: &str =
+    "Realm ID, which can also be the first argument. Default: the variable WOAD_REALM, or the only realm";
 const REALM_ALTERNATIVE_HELP: &str = "Realm ID, as an alternative to the first argument";
 
 /// Nouns whose read commands support `--stale`, which reads from one node's local state.
-const STALE_NOUNS: [&str; 22] = [
+const STALE_NOUNS: [&str; 25] = [
     "realm",
     "client",
     "user",
@@ -52,10 +64,10 @@ const STALE_NOUNS: [&str; 22] = [
     "manager",
     "admin",
     "role",
-    "rules",
+    "aup",
     "registration",
-    "invite",
-    "idm",
+    "invitation",
+    "source",
     "lifecycle",
     "policy",
     "scope",
@@ -63,15 +75,18 @@ const STALE_NOUNS: [&str; 22] = [
     "voms",
     "key",
     "audit",
-    "letter",
-    "mail",
+    "email-template",
+    "email",
+    "subscription",
+    "organisation",
+    "app-role",
     "webhook",
 ];
 const READ_VERBS: [&str; 3] = ["list", "show", "tree"];
 
-/// Builds the complete command tree, for parsing and for shell completion.
+/// Builds the complete command tree for parsing.
 pub(crate) fn build_command() -> Command {
-    let mut root = declared_command();
+    let mut root = with_grouped_commands(declared_command());
     // Propagates the global options to every subcommand.
     root.build();
     with_usage(root)
@@ -81,7 +96,13 @@ pub(crate) fn build_command() -> Command {
 /// required if it was set from the environment.
 fn with_usage(mut command: Command) -> Command {
     let usage = command.render_usage().to_string();
-    let usage = usage.trim_start_matches("Usage:").trim().to_owned();
+    let mut usage = usage.trim_start_matches("Usage:").trim().to_owned();
+    // The parser does not know that `--realm` can also be given as the first argument: see `realm_arg`.
+    if command.get_arguments().any(|arg| arg.get_id() == REALM_ARG && !arg.is_positional()) {
+        let mut words: Vec<&str> = usage.split(' ').collect();
+        words.insert(words.len().saturating_sub(command.get_positionals().count()), "[REALM]");
+        usage = words.join(" ");
+    }
     for subcommand in command.get_subcommands_mut() {
         *subcommand = with_usage(std::mem::take(subcommand));
     }
@@ -97,7 +118,11 @@ pub(crate) fn declared_command() -> Command {
             Some((_, plural)) => command.alias(*plural),
             None => command,
         };
-        let command = if OFFLINE_COMMANDS.contains(&command.get_name()) { hide_global_options(command, &globals) } else { command };
+        let command = if OFFLINE_COMMANDS.contains(&command.get_name()) {
+            hide_global_options(command, &globals)
+        } else {
+            command
+        };
         let path = command.get_name().to_owned();
         let stale = globals.iter().find(|arg| arg.get_id() == "stale").filter(|_| STALE_NOUNS.contains(&&*path));
         decorate(command, &path, stale)
@@ -147,6 +172,10 @@ fn decorate(command: Command, path: &str, stale: Option<&Arg>) -> Command {
     let command = stale.into_iter().fold(command, |command, stale| command.arg(stale.clone().hide(false)));
     let examples: String =
         EXAMPLES.iter().filter(|line| is_example_for(line, path)).map(|line| ["\n  ", line].concat()).collect();
+    // Hidden commands have no examples.
+    if examples.is_empty() {
+        return with_optional_realm(command, path);
+    }
     let before = command.get_after_help().map(|text| format!("{text}\n\n")).unwrap_or_default();
     with_optional_realm(command.after_help(format!("{before}Example:{examples}")), path)
 }
@@ -200,10 +229,13 @@ fn value_name(arg: &Arg) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cli::realm_arg::match_args;
 
-    /// Collects every runnable command with its full name.
+    /// Collects every visible, runnable command with its full name.
     fn collect_runnable(command: &Command, path: &str, out: &mut Vec<(String, Command)>) {
-        for subcommand in command.get_subcommands().filter(|subcommand| subcommand.get_name() != "help") {
+        for subcommand in
+            command.get_subcommands().filter(|subcommand| subcommand.get_name() != "help" && !subcommand.is_hide_set())
+        {
             let path = format!("{path} {}", subcommand.get_name());
             collect_runnable(subcommand, &path, out);
             if is_runnable(subcommand) {
@@ -241,6 +273,80 @@ mod tests {
     }
 
     #[test]
+    fn examples_use_current_option_names() {
+        let mut all = Vec::new();
+        collect_runnable(&build_command(), "", &mut all);
+        for example in EXAMPLES {
+            // Subcommands are collected before their parent, so the first match is the innermost command.
+            let (_, command) = all.iter().find(|(path, _)| is_example_for(example, path)).unwrap();
+            for option in example.split(' ').filter_map(|word| word.strip_prefix("--")) {
+                assert!(command.get_arguments().any(|arg| arg.get_long() == Some(option)), "{example}: --{option}");
+            }
+        }
+    }
+
+    #[test]
+    fn names_and_aliases_do_not_collide() {
+        fn check(command: &Command) {
+            let mut seen = std::collections::BTreeSet::new();
+            for subcommand in command.get_subcommands() {
+                for name in std::iter::once(subcommand.get_name()).chain(subcommand.get_all_aliases()) {
+                    assert!(seen.insert(name), "{} has two commands named {name}", command.get_name());
+                }
+                check(subcommand);
+            }
+        }
+        let root = declared_command();
+        check(&root);
+        for noun in NOUN_ALIASES.map(|(noun, _)| noun).into_iter().chain(STALE_NOUNS).chain(OFFLINE_COMMANDS) {
+            assert_eq!(root.find_subcommand(noun).map(Command::get_name), Some(noun));
+        }
+    }
+
+    #[test]
+    fn every_command_accepts_the_realm_in_the_same_ways() {
+        let (root, mut all) = (build_command(), Vec::new());
+        collect_runnable(&root, "", &mut all);
+        for (path, command) in &all {
+            let Some(realm) = command.get_arguments().find(|arg| arg.get_id() == REALM_ARG) else { continue };
+            let is_own = |example: &&&str| {
+                all.iter().find(|(path, _)| is_example_for(example, path)).is_some_and(|(owner, _)| owner == path)
+            };
+            let example = EXAMPLES.iter().find(is_own).unwrap().strip_prefix(&format!("woadctl {path}")).unwrap();
+            let (arguments, _) = example.split_once(" > ").unwrap_or((example, ""));
+            let mut rest = split_shell_words(arguments);
+            rest.retain(|word| word != "vo" && word != "--realm");
+            // Returns the realm that the command gets, or `?` if it still has to be looked up.
+            let resolve = |before: &str, after: &str, variable: Option<&str>| {
+                let argv =
+                    [split_shell_words(&format!("woadctl {path} {before}")), rest.clone(), split_shell_words(after)];
+                let line = match_args(&root, argv.concat(), variable.map(std::ffi::OsStr::new))
+                    .unwrap_or_else(|error| panic!("{path} {before} {rest:?} {after}: {error}"));
+                let mut matches = &line.matches;
+                while let Some((_, inner)) = matches.subcommand() {
+                    matches = inner;
+                }
+                if line.pending.is_some() {
+                    Some("?".to_owned())
+                } else {
+                    matches.get_one::<String>(REALM_ARG).cloned()
+                }
+            };
+            assert_eq!(resolve("vo", "", Some("other")).as_deref(), Some("vo"), "{path}");
+            assert_eq!(resolve("", "--realm vo", Some("other")).as_deref(), Some("vo"), "{path}");
+            if realm.is_required_set() {
+                assert_eq!(resolve("", "", Some("vo")).as_deref(), Some("vo"), "{path}");
+                assert_eq!(resolve("", "", None).as_deref(), Some("?"), "{path}");
+            } else {
+                // `audit` then means the cluster's log, and `backup extract` chooses among the backup's realms.
+                assert!(path.starts_with("audit ") || path == "backup extract", "{path}");
+                assert_eq!(resolve("", "", Some("vo")), None, "{path}");
+            }
+            assert!(command.clone().render_usage().to_string().contains("[REALM]"), "{path}");
+        }
+    }
+
+    #[test]
     fn command_options_precede_connection_options() {
         let mut all = Vec::new();
         collect_runnable(&build_command(), "", &mut all);
@@ -249,7 +355,11 @@ mod tests {
             let position = |heading: &str| help.find(&format!("\n{heading}:\n"));
             assert!(position("Options").is_some(), "{help}");
             assert!(position("Connection").is_none_or(|at| Some(at) > position("Options")), "{help}");
-            assert_eq!(position("Connection").is_none(), OFFLINE_COMMANDS.contains(&path.split(' ').next().unwrap()), "{help}");
+            assert_eq!(
+                position("Connection").is_none(),
+                OFFLINE_COMMANDS.contains(&path.split(' ').next().unwrap()),
+                "{help}"
+            );
         }
     }
 }

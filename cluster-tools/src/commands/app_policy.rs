@@ -12,12 +12,13 @@ use super::report::{self, ReportFormatArgs};
 use crate::admin::ApiCall;
 use crate::error::CliError;
 use crate::input;
-use crate::table::{format_cell, render_columns, sanitise_text, extract_rows};
+use crate::table::{extract_rows, format_cell, render_columns, sanitise_text};
 
 #[derive(Subcommand)]
 pub(crate) enum AppPolicyCommand {
     /// Validate files against the schema, run their test cases, and activate them as a new version.
-    Save(SaveAppPolicyArgs),
+    #[command(visible_alias = "create", alias = "save")]
+    Update(SaveAppPolicyArgs),
     /// Show the files of a version, or write them to a directory.
     Show(ShowAppPolicyArgs),
     /// List the stored versions.
@@ -41,8 +42,8 @@ struct DryRunArgs {
     dry_run: bool,
     /// Requests that the dry run evaluates for every user: a JSON list of objects with action, resource and context.
     /// Default: the requests of the test cases, and those that the changed policies refer to.
-    #[arg(long, value_name = "FILE", requires = "dry_run")]
-    questions: Option<PathBuf>,
+    #[arg(long, alias = "questions", value_name = "FILE", requires = "dry_run")]
+    requests: Option<PathBuf>,
 }
 
 #[derive(Args)]
@@ -74,7 +75,7 @@ pub(crate) struct ShowAppPolicyArgs {
     #[arg(long = "of-version", value_name = "VERSION")]
     number: Option<u64>,
     /// Write the files to this directory.
-    #[arg(long, value_name = "FOLDER")]
+    #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
 }
 
@@ -89,7 +90,12 @@ pub(crate) struct RollbackAppPolicyArgs {
     trial: DryRunArgs,
 }
 
-async fn save_or_simulate(operator: &OperatorContext, target: &PolicyClientArgs, change: Value, simulation: &DryRunArgs) -> Result<(), CliError> {
+async fn save_or_simulate(
+    operator: &OperatorContext,
+    target: &PolicyClientArgs,
+    change: Value,
+    simulation: &DryRunArgs,
+) -> Result<(), CliError> {
     let parts = [target.realm.as_str(), &target.client];
     if !simulation.dry_run {
         let render = |response: &Value| {
@@ -101,8 +107,8 @@ async fn save_or_simulate(operator: &OperatorContext, target: &PolicyClientArgs,
         serde_json::from_str(&input::read_text(path)?)
             .map_err(|error| CliError::Usage(format!("{}: {error}", path.display())))
     };
-    let questions: Vec<Value> = simulation.questions.as_ref().map(read).transpose()?.unwrap_or_default();
-    let body = json!({ "change": change, "questions": questions });
+    let requests: Vec<Value> = simulation.requests.as_ref().map(read).transpose()?.unwrap_or_default();
+    let body = json!({ "change": change, "questions": requests });
     report::show(operator, ReportFormatArgs::default(), || ApiCall::with_body(&SIMULATE_POLICIES, &parts, &body)).await
 }
 
@@ -122,7 +128,14 @@ fn write_files(dir: &Path, response: &Value) -> Result<(), CliError> {
 
 pub(crate) async fn run(operator: &OperatorContext, command: AppPolicyCommand) -> Result<(), CliError> {
     match command {
-        AppPolicyCommand::Save(SaveAppPolicyArgs { of: target, files, remove, only, if_version, trial: simulation }) => {
+        AppPolicyCommand::Update(SaveAppPolicyArgs {
+            of: target,
+            files,
+            remove,
+            only,
+            if_version,
+            trial: simulation,
+        }) => {
             let mut changed_files: Map<String, Value> = remove.into_iter().map(|name| (name, Value::Null)).collect();
             for path in &files {
                 let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
@@ -130,11 +143,18 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppPolicyCommand) -
                     return Err(CliError::Usage(format!("two files are named {name}")));
                 }
             }
-            save_or_simulate(operator, &target, json!({ "files": changed_files, "only": only, "if_version": if_version }), &simulation).await
+            save_or_simulate(
+                operator,
+                &target,
+                json!({ "files": changed_files, "only": only, "if_version": if_version }),
+                &simulation,
+            )
+            .await
         }
         AppPolicyCommand::Show(ShowAppPolicyArgs { of: target, number, out }) => {
-            let response =
-                operator.call(ApiCall::new(&POLICIES, &[&target.realm, &target.client]).query_opt("version", number)).await?;
+            let response = operator
+                .call(ApiCall::new(&POLICIES, &[&target.realm, &target.client]).query_opt("version", number))
+                .await?;
             out.as_deref().map_or(Ok(()), |dir| write_files(dir, &response))?;
             operator.output.print(&response, |response| {
                 let mut lines = vec![format!("// version {}", format_cell(response, "version"))];

@@ -1,32 +1,42 @@
 //! `woadctl app-role`: manages application roles and their assignments.
 
 use clap::{Args, Subcommand};
-use serde_json::json;
+use serde_json::{Value, json};
+use unicode_normalization::UnicodeNormalization as _;
 use woad_admin_api::authorization::{
-    APPROVE_PROPOSAL, AssignRoleRequest, DEFINE_ROLE, DELETE_ROLE, GRANT, PROPOSALS, REPORT, ROLES, REJECT_PROPOSAL, REVOKE,
+    APPROVE_PROPOSAL, AssignRoleRequest, DEFINE_ROLE, DELETE_ROLE, GRANT, PROPOSALS, REJECT_PROPOSAL, REPORT, REVOKE,
+    ROLES,
 };
 
-use super::OperatorContext;
 use super::report::{self, ReportFormatArgs};
 use super::role::RoleHolderArgs;
+use super::{OperatorContext, already_exists_error, empty_update_error, not_found_error, updated_list};
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
+use crate::table::{extract_rows, format_cell, is_true, render_columns, render_key_values};
 use crate::timestamp::{EpochMillis, parse_end, parse_start};
-use crate::table::{render_columns, extract_rows};
 
 #[derive(Subcommand)]
 pub(crate) enum AppRoleCommand {
-    /// Create a role, or replace its definition. Existing assignments are kept.
-    Set(SetAppRoleArgs),
+    /// Create a role.
+    Create(CreateAppRoleArgs),
+    /// Create a role, or replace its whole definition. Superseded by `create` and `update`.
+    #[command(hide = true)]
+    Set(CreateAppRoleArgs),
     /// List the roles.
     List(ListAppRolesArgs),
+    /// Show a role.
+    Show(AppRoleArgs),
+    /// Update the given fields of a role. Existing assignments are kept.
+    Update(UpdateAppRoleArgs),
     /// Delete a role. All its holders lose it.
     Delete(DeleteAppRoleArgs),
     /// Grant a role to a user, or to all members of a group. Granting it again replaces the start and end times.
     Grant(GrantAppRoleArgs),
     /// Revoke a role from a user or a group. Takes effect immediately in authorization decisions on all nodes.
-    Withdraw(AppRoleAssignmentArgs),
+    #[command(alias = "withdraw")]
+    Revoke(AppRoleAssignmentArgs),
     /// List the role assignments. `woadctl access` lists the users who effectively have a role.
     Assignments(ListAssignmentsArgs),
     /// List the proposed assignments that await a second administrator's approval.
@@ -34,7 +44,8 @@ pub(crate) enum AppRoleCommand {
     /// Approve a proposed assignment.
     Approve(DecideProposalArgs),
     /// Reject a proposed assignment.
-    TurnDown(DecideProposalArgs),
+    #[command(alias = "turn-down")]
+    Reject(DecideProposalArgs),
 }
 
 #[derive(Args)]
@@ -52,7 +63,7 @@ pub(crate) struct AppRoleArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct SetAppRoleArgs {
+pub(crate) struct CreateAppRoleArgs {
     #[command(flatten)]
     role: AppRoleArgs,
     /// Description of the role.
@@ -65,6 +76,22 @@ pub(crate) struct SetAppRoleArgs {
     /// Require two administrators to grant the role. Such a role cannot be granted to a group.
     #[arg(long)]
     needs_approval: bool,
+}
+
+#[derive(Args)]
+pub(crate) struct UpdateAppRoleArgs {
+    #[command(flatten)]
+    role: AppRoleArgs,
+    /// Description of the role.
+    #[arg(long, value_name = "TEXT")]
+    description: Option<String>,
+    /// Role that the holders of this role also get; can be repeated. Replaces the current list; an empty value clears
+    /// it.
+    #[arg(long, value_name = "ROLE")]
+    includes: Vec<String>,
+    /// Whether granting the role requires two administrators.
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    needs_approval: Option<bool>,
 }
 
 #[derive(Args)]
@@ -97,10 +124,10 @@ pub(crate) struct GrantAppRoleArgs {
     #[command(flatten)]
     held: AppRoleAssignmentArgs,
     /// Start time of the assignment. Default: now.
-    #[arg(long, value_name = "MOMENT", value_parser = parse_start)]
+    #[arg(long, value_name = "TIME", value_parser = parse_start)]
     starts: Option<EpochMillis>,
     /// End time of the assignment; a date includes that whole day. Default: never.
-    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    #[arg(long, value_name = "TIME", value_parser = parse_end)]
     ends: Option<EpochMillis>,
 }
 
@@ -124,17 +151,68 @@ pub(crate) struct DecideProposalArgs {
     user: String,
 }
 
+const FIELDS: [(&str, &str); 4] =
+    [("role", "role"), ("description", "description"), ("includes", "includes"), ("needs approval", "needs_approval")];
+
+impl AppRoleArgs {
+    fn label(&self) -> String {
+        format!("role {} in realm {}", self.role, self.realm)
+    }
+
+    async fn find(&self, operator: &OperatorContext) -> Result<Option<Value>, CliError> {
+        // The node stores the part after the last slash trimmed and in Unicode normal form C.
+        let given = self.role.trim();
+        let (client, name) = given.split_at(given.rfind('/').map_or(0, |slash| slash + 1));
+        let stored: String = client.chars().chain(name.trim().nfc()).collect();
+        let list = (ApiCall::new(&ROLES, &[&self.realm]), "roles");
+        operator.find_listed(list, |entry| format_cell(entry, "role") == stored).await
+    }
+
+    async fn fetch(&self, operator: &OperatorContext) -> Result<Value, CliError> {
+        self.find(operator).await?.ok_or_else(|| not_found_error(&self.label(), "app-role list"))
+    }
+
+    /// Stores the whole definition of the role.
+    async fn save(&self, operator: &OperatorContext, body: &Value) -> Result<(), CliError> {
+        let call = ApiCall::with_body(&DEFINE_ROLE, &[&self.realm], body).query("role", &self.role);
+        operator.call_and_report(call, format!("role {} saved", self.role)).await
+    }
+}
+
+async fn create_or_replace(operator: &OperatorContext, args: CreateAppRoleArgs) -> Result<(), CliError> {
+    let CreateAppRoleArgs { role, description, includes, needs_approval } = args;
+    let body = json!({ "description": description, "includes": includes, "needs_approval": needs_approval });
+    role.save(operator, &body).await
+}
+
+async fn update(operator: &OperatorContext, args: UpdateAppRoleArgs) -> Result<(), CliError> {
+    let UpdateAppRoleArgs { role, description, includes, needs_approval } = args;
+    if description.is_none() && includes.is_empty() && needs_approval.is_none() {
+        return Err(empty_update_error("app-role update"));
+    }
+    let current = role.fetch(operator).await?;
+    let body = json!({
+        "description": description.as_deref().or_else(|| current.get("description")?.as_str()).unwrap_or_default(),
+        "includes": updated_list(&includes, &current, "includes"),
+        "needs_approval": needs_approval.unwrap_or_else(|| is_true(&current, "needs_approval")),
+    });
+    role.save(operator, &body).await
+}
+
 pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> Result<(), CliError> {
-    let holder_name = |holder: &RoleHolderArgs| holder.user.clone().or_else(|| holder.group.clone()).unwrap_or_default();
+    let holder_name =
+        |holder: &RoleHolderArgs| holder.user.clone().or_else(|| holder.group.clone()).unwrap_or_default();
     match command {
-        AppRoleCommand::Set(SetAppRoleArgs { role: AppRoleArgs { realm, role }, description, includes, needs_approval }) => {
-            let body = json!({ "description": description, "includes": includes, "needs_approval": needs_approval });
-            operator
-                .call_and_report(
-                    ApiCall::with_body(&DEFINE_ROLE, &[&realm], &body).query("role", &role),
-                    format!("role {role} saved"),
-                )
-                .await
+        AppRoleCommand::Create(args) => {
+            if args.role.find(operator).await?.is_some() {
+                return Err(already_exists_error(&args.role.label(), "app-role"));
+            }
+            create_or_replace(operator, args).await
+        }
+        AppRoleCommand::Set(args) => create_or_replace(operator, args).await,
+        AppRoleCommand::Update(args) => update(operator, args).await,
+        AppRoleCommand::Show(args) => {
+            operator.output.print(&args.fetch(operator).await?, |entry| render_key_values(entry, &FIELDS))
         }
         AppRoleCommand::List(ListAppRolesArgs { realm, application }) => {
             let table = |response: &_| {
@@ -147,13 +225,17 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
             confirmation.confirm(&format!("Delete role {role} of realm {realm}? All its holders will lose it."))?;
             operator.delete(ApiCall::new(&DELETE_ROLE, &[&realm]).query("role", &role), "role", role).await
         }
-        AppRoleCommand::Grant(GrantAppRoleArgs { held: AppRoleAssignmentArgs { role: AppRoleArgs { realm, role }, holder }, starts, ends }) => {
+        AppRoleCommand::Grant(GrantAppRoleArgs {
+            held: AppRoleAssignmentArgs { role: AppRoleArgs { realm, role }, holder },
+            starts,
+            ends,
+        }) => {
             let message = format!("{role} granted to {}", holder_name(&holder));
             let [starts_ms, ends_ms] = [starts, ends].map(|at| at.map(|EpochMillis(ms)| ms));
             let body = AssignRoleRequest { role, user: holder.user, group: holder.group, starts_ms, ends_ms };
             operator.call_and_report(ApiCall::with_body(&GRANT, &[&realm], &body), message).await
         }
-        AppRoleCommand::Withdraw(AppRoleAssignmentArgs { role: AppRoleArgs { realm, role }, holder }) => {
+        AppRoleCommand::Revoke(AppRoleAssignmentArgs { role: AppRoleArgs { realm, role }, holder }) => {
             let message = format!("{role} revoked from {}", holder_name(&holder));
             let call = ApiCall::new(&REVOKE, &[&realm])
                 .query("role", &role)
@@ -162,8 +244,10 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
             operator.call_and_report(call, message).await
         }
         AppRoleCommand::Assignments(ListAssignmentsArgs { of: filter, role, form: report_format }) => {
-            let call =
-                || ApiCall::new(&REPORT, &[&filter.realm, "assignments"]).query_opt("application", filter.application.as_ref());
+            let call = || {
+                ApiCall::new(&REPORT, &[&filter.realm, "assignments"])
+                    .query_opt("application", filter.application.as_ref())
+            };
             report::show(operator, report_format, || call().query_opt("role", role.as_ref())).await
         }
         AppRoleCommand::Proposals(ListProposalsArgs { realm }) => {
@@ -173,7 +257,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
                     "proposals",
                     &["role", "user_name", "proposed_by", "starts_ms", "ends_ms", "expires_ms"],
                 );
-                render_columns(&["ROLE", "FOR", "PROPOSED BY", "STARTS", "ENDS", "LAPSES"], &rows)
+                render_columns(&["ROLE", "USER", "PROPOSED BY", "STARTS", "EXPIRES", "DECIDE BY"], &rows)
             };
             operator.call_and_show(ApiCall::new(&PROPOSALS, &[&realm]), table).await
         }
@@ -181,7 +265,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
             let call = ApiCall::new(&APPROVE_PROPOSAL, &[&realm]).query("role", &role).query("user", &user);
             operator.call_and_report(call, format!("{role} granted to {user}")).await
         }
-        AppRoleCommand::TurnDown(DecideProposalArgs { role: AppRoleArgs { realm, role }, user }) => {
+        AppRoleCommand::Reject(DecideProposalArgs { role: AppRoleArgs { realm, role }, user }) => {
             let call = ApiCall::new(&REJECT_PROPOSAL, &[&realm]).query("role", &role).query("user", &user);
             operator.call_and_report(call, format!("proposal of {role} for {user} rejected")).await
         }

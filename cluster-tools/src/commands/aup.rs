@@ -1,31 +1,38 @@
-//! `woadctl rules`: manages the acceptable use policy (AUP) of a realm and its signatures.
+//! `woadctl aup`: manages the acceptable use policy (AUP) of a realm and its signatures.
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::aup::{REQUEST_SIGNATURE, PREVIEW_EFFECT, REMOVE, SET, SHOW, SIGN, SIGNATURES, SetAupRequest, RecordSignatureRequest};
+use woad_admin_api::aup::{
+    PREVIEW_EFFECT, REMOVE, REQUEST_SIGNATURE, RecordSignatureRequest, SET, SHOW, SIGN, SIGNATURES, SetAupRequest,
+};
 
 use super::user::UserArgs;
-use super::{OperatorContext, empty_update_error};
+use super::{OperatorContext, already_exists_error, empty_update_error};
 use crate::admin::{ApiCall, Paginator, format_reference};
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::input;
+use crate::table::{array_field, format_cell, is_true, render_columns, render_key_values, sanitise_text};
 use crate::timestamp::{EpochMillis, parse_end, parse_timestamp};
-use crate::table::{format_cell, render_columns, render_key_values, is_true, array_field, sanitise_text};
 use crate::units;
 
 #[derive(Subcommand)]
 pub(crate) enum AupCommand {
-    /// Show the acceptable use policy (AUP).
+    /// Create the acceptable use policy (AUP). First shows how many users will have to sign, and by when.
+    Create(SetAupArgs),
+    /// Show the AUP.
     Show(ShowAupArgs),
-    /// Create the AUP, or update the given fields. First shows how many users will have to sign, and by when.
+    /// Update the given fields of the AUP. First shows how many users will have to sign, and by when.
+    Update(SetAupArgs),
+    /// Create the AUP, or update the given fields. Superseded by `create` and `update`.
+    #[command(hide = true)]
     Set(SetAupArgs),
     /// Require all users, or one user, to sign again. Until they do, they cannot sign in or get tokens.
     Touch(TouchAupArgs),
-    /// Remove the AUP, so that users no longer have to sign it.
-    Remove(RemoveAupArgs),
+    /// Delete the AUP, so that users no longer have to sign it.
+    Delete(DeleteAupArgs),
     /// Record that a user has signed the AUP, on paper or elsewhere.
     Sign(SignAupArgs),
     /// List the users' signatures, and from when each user is blocked.
@@ -59,7 +66,7 @@ pub(crate) struct SetAupArgs {
     remind: Option<Vec<u32>>,
     /// Deadline by which all users must sign again; a date includes that whole day. Default: in 14 days if the URL or
     /// text changes; otherwise signatures stay valid.
-    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    #[arg(long, value_name = "TIME", value_parser = parse_end)]
     sign_by: Option<EpochMillis>,
     /// Keep the signatures although the URL or text changes, for example to fix a typo.
     #[arg(long, conflicts_with = "sign_by")]
@@ -80,7 +87,7 @@ pub(crate) struct TouchAupArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct RemoveAupArgs {
+pub(crate) struct DeleteAupArgs {
     /// Realm ID.
     realm: String,
     #[command(flatten)]
@@ -92,7 +99,7 @@ pub(crate) struct SignAupArgs {
     #[command(flatten)]
     user: UserArgs,
     /// Time of the signature. Default: now.
-    #[arg(long, value_name = "MOMENT", value_parser = parse_timestamp)]
+    #[arg(long, value_name = "TIME", value_parser = parse_timestamp)]
     at: Option<EpochMillis>,
 }
 
@@ -106,7 +113,7 @@ pub(crate) struct ListSignaturesArgs {
 }
 
 const FIELDS: [(&str, &str); 7] = [
-    ("address", "url"),
+    ("URL", "url"),
     ("description", "description"),
     ("signature validity (days)", "validity_days"),
     ("reminders (days before)", "reminder_days"),
@@ -129,38 +136,73 @@ fn render_aup(aup: &Value) -> String {
 
 fn signature_row(entry: &Value) -> Vec<String> {
     let state = if is_true(entry, "stopped") {
-        "stopped"
+        "blocked"
     } else if is_true(entry, "is_present") {
         "signed"
     } else {
         "must sign"
     };
-    vec![format_cell(entry, "user_name"), state.to_owned(), format_cell(entry, "signed_ms"), format_cell(entry, "stop_ms")]
+    vec![
+        format_cell(entry, "user_name"),
+        state.to_owned(),
+        format_cell(entry, "signed_ms"),
+        format_cell(entry, "stop_ms"),
+    ]
 }
 
 fn render_signatures(all: &[Value]) -> String {
-    render_columns(&["USER NAME", "STATE", "SIGNED", "BLOCKED FROM"], &all.iter().map(signature_row).collect::<Vec<_>>())
+    render_columns(
+        &["USER NAME", "STATE", "SIGNED", "BLOCKED FROM"],
+        &all.iter().map(signature_row).collect::<Vec<_>>(),
+    )
 }
 
 /// Describes the effect of a change on users; `None` if it has none.
 fn describe_effect(response: &Value) -> Option<String> {
     let number = |name: &str| response.get(name).and_then(Value::as_u64);
-    let users = |count: u64| if count == 1 { "1 person".to_owned() } else { format!("{count} users") };
+    let users = |count: u64| if count == 1 { "1 user".to_owned() } else { format!("{count} users") };
     match (number("stopped"), number("to_sign")) {
         (Some(0), Some(0)) => None,
         (Some(0), Some(to_sign)) => {
             let deadline = number("sign_by_ms").and_then(units::format_timestamp).unwrap_or_default();
             Some(format!("{} will have to sign by {deadline}; until then they keep their access.", users(to_sign)))
         }
-        (Some(blocked), _) => {
-            Some(format!("{} cannot sign in or get tokens until they have signed.", users(blocked)))
-        }
+        (Some(blocked), _) => Some(format!("{} cannot sign in or get tokens until they have signed.", users(blocked))),
         _ => Some("There are too many users to count how many this blocks.".to_owned()),
     }
 }
 
+impl SetAupArgs {
+    /// Builds the request. `command` is named in the error if no field is given.
+    fn build_request(&self, command: &str) -> Result<SetAupRequest, CliError> {
+        let text = self.text_file.as_deref().map(input::read_text).transpose()?;
+        let body = SetAupRequest {
+            url: self.page.clone(),
+            text: text.map(|text| text.to_string()),
+            description: self.description.clone(),
+            validity_days: self.validity_days,
+            reminder_days: self.remind.clone(),
+            sign_by_ms: self.sign_by.map(|EpochMillis(millis)| millis),
+            keep_signatures: self.keep_signatures.then_some(true),
+        };
+        if json!(body) == json!({}) { Err(empty_update_error(command)) } else { Ok(body) }
+    }
+}
+
+async fn has_aup(operator: &OperatorContext, realm: &str) -> Result<bool, CliError> {
+    match operator.call(ApiCall::new(&SHOW, &[realm])).await {
+        Err(failure) if failure.is_kind("no-rules") => Ok(false),
+        result => result.map(|_| true),
+    }
+}
+
 /// Updates the AUP, after the operator has confirmed its effect on users.
-async fn confirm_and_set(operator: &OperatorContext, realm: &str, body: &SetAupRequest, confirmation: &ConfirmationArgs) -> Result<(), CliError> {
+async fn confirm_and_set(
+    operator: &OperatorContext,
+    realm: &str,
+    body: &SetAupRequest,
+    confirmation: &ConfirmationArgs,
+) -> Result<(), CliError> {
     if !confirmation.yes {
         let response = operator.call(ApiCall::with_body(&PREVIEW_EFFECT, &[realm], body)).await?;
         if let Some(effect) = describe_effect(&response) {
@@ -172,22 +214,26 @@ async fn confirm_and_set(operator: &OperatorContext, realm: &str, body: &SetAupR
 
 pub(crate) async fn run(operator: &OperatorContext, command: AupCommand) -> Result<(), CliError> {
     match command {
-        AupCommand::Show(ShowAupArgs { realm }) => operator.call_and_show(ApiCall::new(&SHOW, &[&realm]), render_aup).await,
-        AupCommand::Set(args) => {
-            let text = args.text_file.as_deref().map(input::read_text).transpose()?;
-            let body = SetAupRequest {
-                url: args.page,
-                text: text.map(|text| text.to_string()),
-                description: args.description,
-                validity_days: args.validity_days,
-                reminder_days: args.remind,
-                sign_by_ms: args.sign_by.map(|EpochMillis(millis)| millis),
-                keep_signatures: args.keep_signatures.then_some(true),
-            };
-            if json!(body) == json!({}) {
-                return Err(empty_update_error("rules set"));
+        AupCommand::Show(ShowAupArgs { realm }) => {
+            operator.call_and_show(ApiCall::new(&SHOW, &[&realm]), render_aup).await
+        }
+        AupCommand::Create(args) => {
+            let body = args.build_request("aup create")?;
+            if has_aup(operator, &args.realm).await? {
+                return Err(already_exists_error(&format!("the AUP of realm {}", args.realm), "aup"));
             }
             confirm_and_set(operator, &args.realm, &body, &args.confirmation).await
+        }
+        AupCommand::Update(args) => {
+            let body = args.build_request("aup update")?;
+            if !has_aup(operator, &args.realm).await? {
+                let realm = &args.realm;
+                return Err(CliError::NotFound(format!("realm {realm} has no AUP; woadctl aup create adds one")));
+            }
+            confirm_and_set(operator, &args.realm, &body, &args.confirmation).await
+        }
+        AupCommand::Set(args) => {
+            confirm_and_set(operator, &args.realm, &args.build_request("aup set")?, &args.confirmation).await
         }
         AupCommand::Touch(TouchAupArgs { realm, user: None, confirmation }) => {
             operator.call(ApiCall::new(&SHOW, &[&realm])).await?;
@@ -195,15 +241,16 @@ pub(crate) async fn run(operator: &OperatorContext, command: AupCommand) -> Resu
             confirm_and_set(operator, &realm, &body, &confirmation).await
         }
         AupCommand::Touch(TouchAupArgs { realm, user: Some(user), confirmation }) => {
-            let question =
-                format!("{user} will not be able to sign in or get tokens until they have signed again. Require a \
-                    new signature?");
+            let question = format!(
+                "{user} will not be able to sign in or get tokens until they have signed again. Require a \
+                    new signature?"
+            );
             operator.confirm(&confirmation, ApiCall::new(&SHOW, &[&realm]), &question).await?;
             let call = ApiCall::new(&REQUEST_SIGNATURE, &[&realm, &format_reference(&user)]);
             operator.call_and_show(call, |entry| render_signatures(std::slice::from_ref(entry))).await
         }
-        AupCommand::Remove(RemoveAupArgs { realm, confirmation }) => {
-            let question = format!("Remove the AUP of realm {realm}? Users will no longer have to sign it.");
+        AupCommand::Delete(DeleteAupArgs { realm, confirmation }) => {
+            let question = format!("Delete the AUP of realm {realm}? Users will no longer have to sign it.");
             operator.confirm(&confirmation, ApiCall::new(&SHOW, &[&realm]), &question).await?;
             operator.call(ApiCall::new(&REMOVE, &[&realm])).await?;
             let removed = json!({ "removed": realm });
@@ -220,7 +267,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: AupCommand) -> Resu
                 if unsigned { call.query("unsigned", "true") } else { call }
             };
             let all = Paginator::new(&operator.admin, "signatures", call).fetch_all().await?;
-            operator.output.print(&json!({ "signatures": all }), |view| render_signatures(array_field(view, "signatures")))
+            operator
+                .output
+                .print(&json!({ "signatures": all }), |view| render_signatures(array_field(view, "signatures")))
         }
     }
 }
@@ -232,11 +281,13 @@ mod tests {
     #[test]
     fn change_reports_the_users_that_it_blocks() {
         let describe = |blocked: u64, to_sign: u64| {
-            describe_effect(&json!({ "people": 9, "stopped": blocked, "to_sign": to_sign, "sign_by_ms": 1_801_396_800_000_u64 }))
+            describe_effect(
+                &json!({ "people": 9, "stopped": blocked, "to_sign": to_sign, "sign_by_ms": 1_801_396_800_000_u64 }),
+            )
         };
         assert_eq!(describe(0, 0), None);
-        assert!(describe(0, 1).unwrap().starts_with("1 person will have to sign by 2027-01-31 "));
-        assert!(describe(7, 7).unwrap().starts_with("7 people can't sign in"));
+        assert!(describe(0, 1).unwrap().starts_with("1 user will have to sign by 2027-01-31 "));
+        assert!(describe(7, 7).unwrap().starts_with("7 users cannot sign in"));
         assert!(describe_effect(&json!({ "sign_by_ms": 1 })).unwrap().contains("too many"));
     }
 }

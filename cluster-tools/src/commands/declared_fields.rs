@@ -6,7 +6,7 @@ use clap::builder::{BoolValueParser, StringValueParser, TypedValueParser as _};
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
 use serde_json::{Map, Value};
 use woad_admin_api::duration;
-use woad_settings::{CLIENT_FIELDS, FieldDescriptor, REALM_SETTINGS, FieldType as Kind};
+use woad_settings::{CLIENT_FIELDS, FieldDescriptor, FieldType as Kind, REALM_SETTINGS};
 
 /// A set of fields that `woad_settings` declares.
 pub(crate) trait DeclaredFields {
@@ -65,8 +65,12 @@ fn build_arg(field: &'static FieldDescriptor) -> Arg {
             option.value_name("BOOL").num_args(0..=1).default_missing_value("true").value_parser(parser)
         }
         Kind::Number => option.value_name("NUMBER").value_parser(value_parser!(u32).map(Value::from)),
-        Kind::Seconds => option.value_name("TIME").value_parser(|text: &str| duration::parse_seconds(text).map(Value::from)),
-        Kind::Milliseconds => option.value_name("TIME").value_parser(|text: &str| duration::parse_millis(text).map(Value::from)),
+        Kind::Seconds => {
+            option.value_name("DURATION").value_parser(|text: &str| duration::parse_seconds(text).map(Value::from))
+        }
+        Kind::Milliseconds => {
+            option.value_name("DURATION").value_parser(|text: &str| duration::parse_millis(text).map(Value::from))
+        }
         Kind::Text(name) => option.value_name(name).value_parser(text()),
         Kind::Texts(name) => option.value_name(name).value_parser(text()).action(ArgAction::Append),
     }

@@ -1,4 +1,4 @@
-//! `woadctl mail` and `woadctl webhook`: test delivery and manage the messages in the outbox.
+//! `woadctl email` and `woadctl webhook`: test delivery and manage the messages in the outbox.
 
 use std::path::PathBuf;
 
@@ -7,7 +7,7 @@ use woad_admin_api::Secret;
 use woad_admin_api::outbox::SendTestMessageRequest;
 
 use super::OperatorContext;
-use super::outbox::{ConfirmMessageArgs, ListMessagesArgs, MessageArgs, discard, list, retry, show, send_test};
+use super::outbox::{ConfirmMessageArgs, ListMessagesArgs, MessageArgs, discard, list, retry, send_test, show};
 use crate::error::CliError;
 use crate::input;
 
@@ -32,7 +32,7 @@ pub(crate) enum EmailCommand {
 pub(crate) enum WebhookCommand {
     /// Send a test webhook, and show whether the receiver accepted it.
     Test(TestWebhookArgs),
-    /// List the latest webhooks and their delivery state.
+    /// List the latest webhook messages in the outbox and their delivery state.
     List(ListMessagesArgs),
     /// Show a webhook. Its body is kept until it is delivered.
     Show(MessageArgs),
@@ -40,6 +40,22 @@ pub(crate) enum WebhookCommand {
     Retry(ConfirmMessageArgs),
     /// Drop a webhook that is waiting, failed or in doubt.
     Drop(ConfirmMessageArgs),
+    /// Webhooks are created with `woadctl subscription create`.
+    #[command(hide = true)]
+    Create(IgnoredArgs),
+    /// Webhooks are changed with `woadctl subscription update`.
+    #[command(hide = true)]
+    Update(IgnoredArgs),
+    /// Webhooks are deleted with `woadctl subscription delete`.
+    #[command(hide = true)]
+    Delete(IgnoredArgs),
+}
+
+/// Accepts any arguments, so that a command can point to the right one instead of failing to parse.
+#[derive(Args)]
+pub(crate) struct IgnoredArgs {
+    #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
+    ignored: Vec<String>,
 }
 
 #[derive(Args)]
@@ -82,5 +98,15 @@ pub(crate) async fn run_webhook(operator: &OperatorContext, command: WebhookComm
         WebhookCommand::Show(args) => show(operator, args).await,
         WebhookCommand::Retry(args) => retry(operator, WEBHOOK_KIND, args).await,
         WebhookCommand::Drop(args) => discard(operator, WEBHOOK_KIND, args).await,
+        WebhookCommand::Create(_) => Err(use_subscription_error("create")),
+        WebhookCommand::Update(_) => Err(use_subscription_error("update")),
+        WebhookCommand::Delete(_) => Err(use_subscription_error("delete")),
     }
+}
+
+fn use_subscription_error(verb: &str) -> CliError {
+    CliError::Usage(format!(
+        "a webhook is an event subscription: use `woadctl subscription {verb}`. `woadctl webhook` only tests delivery \
+         and manages the messages in the outbox"
+    ))
 }

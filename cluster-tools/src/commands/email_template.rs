@@ -1,25 +1,26 @@
-//! `woadctl letter`: manages the email templates of a realm.
+//! `woadctl email-template`: manages the email templates of a realm.
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::email_template::{LIST, EmailTemplateRequest, PREVIEW, RESET, SET, SHOW, PREVIEW_DRAFT};
+use woad_admin_api::email_template::{EmailTemplateRequest, LIST, PREVIEW, PREVIEW_DRAFT, RESET, SET, SHOW};
 
 use super::OperatorContext;
 use crate::admin::ApiCall;
 use crate::error::CliError;
 use crate::input;
-use crate::table::{format_cell, render_columns, is_true, array_field, sanitise_text};
+use crate::table::{array_field, format_cell, is_true, render_columns, sanitise_text};
 
 #[derive(Subcommand)]
 pub(crate) enum EmailTemplateCommand {
     /// List the email templates of a realm, and which of them are customised.
     List(ListTemplatesArgs),
-    /// Print an email template, for editing and passing to `set`.
+    /// Print an email template, for editing and passing to `update`.
     Show(TemplateArgs),
     /// Replace an email template, or add one in another language. A template that does not render is rejected.
-    Set(SetTemplateArgs),
+    #[command(alias = "set")]
+    Update(SetTemplateArgs),
     /// Reset an email template to Woad's default.
     Reset(TemplateArgs),
     /// Preview an email as users would receive it, with sample values.
@@ -37,7 +38,7 @@ pub(crate) struct TemplateArgs {
     /// Realm ID.
     realm: String,
     /// Template ID, as shown by `list`.
-    letter: String,
+    template: String,
     /// Language of the template.
     #[arg(long, value_name = "LANGUAGE", default_value = "en")]
     language: String,
@@ -69,7 +70,9 @@ fn read_template(file: &std::path::Path) -> Result<EmailTemplateRequest, CliErro
 fn render_list(response: &Value) -> String {
     let templates = array_field(response, "letters");
     let languages = |template_id: &str, only_customised: bool| {
-        let texts = templates.iter().filter(|text| format_cell(text, "letter") == template_id && (!only_customised || is_true(text, "replaced")));
+        let texts = templates.iter().filter(|text| {
+            format_cell(text, "letter") == template_id && (!only_customised || is_true(text, "replaced"))
+        });
         texts.map(|text| format_cell(text, "language")).collect::<Vec<_>>().join(" ")
     };
     let mut rows: Vec<Vec<String>> = Vec::new();
@@ -79,7 +82,7 @@ fn render_list(response: &Value) -> String {
             rows.push(vec![name.clone(), languages(&name, false), languages(&name, true), format_cell(text, "when")]);
         }
     }
-    render_columns(&["MAIL", "LANGUAGES", "REPLACED", "SENT WHEN"], &rows)
+    render_columns(&["TEMPLATE", "LANGUAGES", "CUSTOMISED", "SENT WHEN"], &rows)
 }
 
 /// Renders the text line by line, replacing other control characters, which could move the terminal's cursor.
@@ -90,28 +93,34 @@ fn render_text(response: &Value) -> String {
 
 pub(crate) async fn run(operator: &OperatorContext, command: EmailTemplateCommand) -> Result<(), CliError> {
     match command {
-        EmailTemplateCommand::List(ListTemplatesArgs { realm }) => operator.call_and_show(ApiCall::new(&LIST, &[&realm]), render_list).await,
-        EmailTemplateCommand::Show(TemplateArgs { realm, letter: template, language }) => {
+        EmailTemplateCommand::List(ListTemplatesArgs { realm }) => {
+            operator.call_and_show(ApiCall::new(&LIST, &[&realm]), render_list).await
+        }
+        EmailTemplateCommand::Show(TemplateArgs { realm, template, language }) => {
             operator.call_and_show(ApiCall::new(&SHOW, &[&realm, &template, &language]), render_text).await
         }
-        EmailTemplateCommand::Set(SetTemplateArgs { text: TemplateArgs { realm, letter: template, language }, file }) => {
+        EmailTemplateCommand::Update(SetTemplateArgs { text: TemplateArgs { realm, template, language }, file }) => {
             operator.call(ApiCall::with_body(&SET, &[&realm, &template, &language], &read_template(&file)?)).await?;
             let set = json!({ "letter": template, "language": language });
             operator.output.print(&set, |_| format!("email template {template} updated ({language})\n"))
         }
-        EmailTemplateCommand::Reset(TemplateArgs { realm, letter: template, language }) => {
+        EmailTemplateCommand::Reset(TemplateArgs { realm, template, language }) => {
             operator.call(ApiCall::new(&RESET, &[&realm, &template, &language])).await?;
             let reset = json!({ "letter": template, "language": language });
             operator.output.print(&reset, |_| format!("email template {template} reset to the default ({language})\n"))
         }
-        EmailTemplateCommand::Preview(PreviewTemplateArgs { text: TemplateArgs { realm, letter: template, language }, file }) => {
+        EmailTemplateCommand::Preview(PreviewTemplateArgs {
+            text: TemplateArgs { realm, template, language },
+            file,
+        }) => {
             let parts = [realm.as_str(), &template, &language];
             let call = match file {
                 Some(file) => ApiCall::with_body(&PREVIEW_DRAFT, &parts, &read_template(&file)?),
                 None => ApiCall::new(&PREVIEW, &parts),
             };
-            let render =
-                |response: &Value| format!("Subject: {}\n\n{}", sanitise_text(&format_cell(response, "subject")), render_text(response));
+            let render = |response: &Value| {
+                format!("Subject: {}\n\n{}", sanitise_text(&format_cell(response, "subject")), render_text(response))
+            };
             operator.call_and_show(call, render).await
         }
     }

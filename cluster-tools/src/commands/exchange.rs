@@ -1,27 +1,32 @@
 //! `woadctl exchange`: manages token exchange policies.
 
-use clap::{Args, Subcommand};
+use clap::{Args, Subcommand, ValueEnum};
 use serde_json::Value;
-use woad_admin_api::exchange::{CREATE, DELETE, ExchangePolicy, LIST, ExchangeScopeRule};
+use woad_admin_api::exchange::{CREATE, DELETE, ExchangePolicy, ExchangeScopeRule, LIST};
 
-use super::OperatorContext;
 use super::client::resolve_client_id;
 use super::idempotency::IdempotencyArgs;
 use super::scope_list::parse_scopes;
+use super::{OperatorContext, not_found_error};
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::table::{format_cell, render_columns, render_key_values, array_field};
+use crate::table::{array_field, format_cell, render_columns, render_key_values};
 
 #[derive(Subcommand)]
 pub(crate) enum ExchangeCommand {
-    /// Permit a client to exchange another client's tokens for its own. The client also needs the token-exchange grant
-    /// type.
-    Permit(CreateExchangePolicyArgs),
-    /// Deny an exchange that another policy permits.
-    Deny(CreateExchangePolicyArgs),
+    /// Create an exchange policy.
+    Create(CreateExchangePolicyArgs),
+    /// Former name of `create --rule permit`.
+    #[command(hide = true)]
+    Permit(ExchangePolicyArgs),
+    /// Former name of `create --rule deny`.
+    #[command(hide = true)]
+    Deny(ExchangePolicyArgs),
     /// List the exchange policies of a realm.
     List(ListExchangePoliciesArgs),
+    /// Show an exchange policy.
+    Show(ShowExchangePolicyArgs),
     /// Delete an exchange policy.
     Delete(DeleteExchangePolicyArgs),
 }
@@ -33,7 +38,33 @@ pub(crate) struct ListExchangePoliciesArgs {
 }
 
 #[derive(Args)]
+pub(crate) struct ShowExchangePolicyArgs {
+    /// Realm ID.
+    realm: String,
+    /// Policy ID.
+    id: u64,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum ExchangeRule {
+    /// Permit a client to exchange another client's tokens for its own. The client also needs the token-exchange grant
+    /// type.
+    Permit,
+    /// Deny an exchange that another policy permits.
+    Deny,
+}
+
+#[derive(Args)]
 pub(crate) struct CreateExchangePolicyArgs {
+    /// Whether the policy permits or denies the exchange.
+    #[arg(long, value_enum, value_name = "RULE")]
+    rule: ExchangeRule,
+    #[command(flatten)]
+    policy: ExchangePolicyArgs,
+}
+
+#[derive(Args)]
+pub(crate) struct ExchangePolicyArgs {
     /// Realm ID.
     realm: String,
     /// Apply to tokens issued to this client. Default: any client.
@@ -97,13 +128,25 @@ fn format_scopes(policy: &Value) -> String {
 
 pub(crate) async fn run(operator: &OperatorContext, command: ExchangeCommand) -> Result<(), CliError> {
     match command {
-        ExchangeCommand::Permit(args) => create(operator, args, "PERMIT").await,
-        ExchangeCommand::Deny(args) => create(operator, args, "DENY").await,
+        ExchangeCommand::Create(CreateExchangePolicyArgs { rule: ExchangeRule::Permit, policy })
+        | ExchangeCommand::Permit(policy) => create(operator, policy, "PERMIT").await,
+        ExchangeCommand::Create(CreateExchangePolicyArgs { rule: ExchangeRule::Deny, policy })
+        | ExchangeCommand::Deny(policy) => create(operator, policy, "DENY").await,
+        ExchangeCommand::Show(ShowExchangePolicyArgs { realm, id }) => {
+            let list = (ApiCall::new(&LIST, &[&realm]), "exchange_policies");
+            let found =
+                operator.find_listed(list, |policy| policy.get("id").and_then(Value::as_u64) == Some(id)).await?;
+            let missing = || not_found_error(&format!("exchange policy {id} in realm {realm}"), "exchange list");
+            operator.output.print(&found.ok_or_else(missing)?, render_policy)
+        }
         ExchangeCommand::List(ListExchangePoliciesArgs { realm }) => {
             let response = operator.call(ApiCall::new(&LIST, &[&realm])).await?;
             operator.output.print(&response, |response| {
                 let row = |policy: &Value| {
-                    let (from, to) = (format_client_selector(policy, "from", "from_scope"), format_client_selector(policy, "to", "to_scope"));
+                    let (from, to) = (
+                        format_client_selector(policy, "from", "from_scope"),
+                        format_client_selector(policy, "to", "to_scope"),
+                    );
                     let [id, rule, description] = ["id", "rule", "description"].map(|name| format_cell(policy, name));
                     vec![id, rule, from, to, format_scopes(policy), description]
                 };
@@ -124,11 +167,13 @@ pub(crate) async fn run(operator: &OperatorContext, command: ExchangeCommand) ->
     }
 }
 
-async fn create(operator: &OperatorContext, args: CreateExchangePolicyArgs, rule: &str) -> Result<(), CliError> {
-    let CreateExchangePolicyArgs { realm, from, from_scope, to, to_scope, scopes, description, idempotency } = args;
+async fn create(operator: &OperatorContext, args: ExchangePolicyArgs, rule: &str) -> Result<(), CliError> {
+    let ExchangePolicyArgs { realm, from, from_scope, to, to_scope, scopes, description, idempotency } = args;
     let scopes = to_scope_rules(&scopes);
     let mut policy = ExchangePolicy { description, rule: rule.to_owned(), from, from_scope, to, to_scope, scopes };
-    let call = |policy: &ExchangePolicy| ApiCall::with_body(&CREATE, &[&realm], policy).with_idempotency_key(idempotency.key());
+    let call = |policy: &ExchangePolicy| {
+        ApiCall::with_body(&CREATE, &[&realm], policy).with_idempotency_key(idempotency.key())
+    };
     let mut response = operator.call(call(&policy)).await;
     if response.as_ref().is_err_and(|failure| failure.is_kind("no-such-client")) {
         for client in [&mut policy.from, &mut policy.to].into_iter().flatten() {
@@ -137,21 +182,23 @@ async fn create(operator: &OperatorContext, args: CreateExchangePolicyArgs, rule
         response = operator.call(call(&policy)).await;
     }
     let response = response.map_err(|failure| idempotency.add_retry_hint(failure))?;
-    operator.output.print(&response, |policy| {
-        let mut view = policy.clone();
-        if let Some(fields) = view.as_object_mut() {
-            fields.insert("tokens_of".to_owned(), format_client_selector(policy, "from", "from_scope").into());
-            fields.insert("by".to_owned(), format_client_selector(policy, "to", "to_scope").into());
-            fields.insert("for".to_owned(), format_scopes(policy).into());
-        }
-        let names = [
-            ("id", "id"),
-            ("rule", "rule"),
-            ("tokens of", "tokens_of"),
-            ("exchanged by", "by"),
-            ("scopes", "for"),
-            ("description", "description"),
-        ];
-        render_key_values(&view, &names)
-    })
+    operator.output.print(&response, render_policy)
+}
+
+fn render_policy(policy: &Value) -> String {
+    let mut view = policy.clone();
+    if let Some(fields) = view.as_object_mut() {
+        fields.insert("tokens_of".to_owned(), format_client_selector(policy, "from", "from_scope").into());
+        fields.insert("by".to_owned(), format_client_selector(policy, "to", "to_scope").into());
+        fields.insert("for".to_owned(), format_scopes(policy).into());
+    }
+    let names = [
+        ("id", "id"),
+        ("rule", "rule"),
+        ("tokens of", "tokens_of"),
+        ("exchanged by", "by"),
+        ("scopes", "for"),
+        ("description", "description"),
+    ];
+    render_key_values(&view, &names)
 }

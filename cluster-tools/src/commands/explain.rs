@@ -13,7 +13,7 @@ use super::user::UserArgs;
 use super::{OperatorContext, voms};
 use crate::admin::{ApiCall, format_reference};
 use crate::error::CliError;
-use crate::table::{render_columns, render_key_values, array_field, extract_rows};
+use crate::table::{array_field, extract_rows, render_columns, render_key_values};
 
 #[derive(Subcommand)]
 pub(crate) enum ExplainCommand {
@@ -58,7 +58,7 @@ pub(crate) struct ExplainErrorArgs {
 }
 
 const ERROR_FIELDS: [(&str, &str); 5] =
-    [("status", "status"), ("method", "method"), ("path", "route"), ("when", "at_ms"), ("handled by node", "node")];
+    [("status", "status"), ("method", "method"), ("path", "route"), ("time", "at_ms"), ("handled by node", "node")];
 
 /// Renders a failed request, starting with the reasons, which are what the operator is looking for.
 fn render_error(response: &Value) -> String {
@@ -69,7 +69,7 @@ fn render_error(response: &Value) -> String {
 
 const TOKEN_FIELDS: [(&str, &str); 7] = [
     ("verdict", "verdict"),
-    ("why", "why"),
+    ("reason", "why"),
     ("profile", "profile"),
     ("scope", "scope"),
     ("audience", "audience"),
@@ -79,7 +79,7 @@ const TOKEN_FIELDS: [(&str, &str); 7] = [
 
 fn render_token(response: &Value) -> String {
     let scopes = extract_rows(response, "scopes", &["scope", "outcome", "level", "policy", "rule", "why"]);
-    let scopes = render_columns(&["SCOPE", "OUTCOME", "LEVEL", "POLICY", "RULE", "WHY"], &scopes);
+    let scopes = render_columns(&["SCOPE", "OUTCOME", "LEVEL", "POLICY", "RULE", "REASON"], &scopes);
     let optional =
         [("roles", "roles"), ("warning", "warning")].into_iter().filter(|(_, name)| response.get(name).is_some());
     format!("{}\n{scopes}", render_key_values(response, &TOKEN_FIELDS.into_iter().chain(optional).collect::<Vec<_>>()))
@@ -89,7 +89,12 @@ pub(crate) async fn run(operator: &OperatorContext, command: ExplainCommand) -> 
     let args = match command {
         ExplainCommand::Token(args) => args,
         ExplainCommand::Voms(UserArgs { realm, user }) => {
-            return operator.call_and_show(ApiCall::new(&EXPLAIN, &[&realm, &format_reference(&user)]), voms::render_voms_explanation).await;
+            return operator
+                .call_and_show(
+                    ApiCall::new(&EXPLAIN, &[&realm, &format_reference(&user)]),
+                    voms::render_voms_explanation,
+                )
+                .await;
         }
         ExplainCommand::Error(args) => {
             return operator.call_and_show(ApiCall::new(&EXPLAIN_ERROR, &[args.reference.trim()]), render_error).await;

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::OperatorContext;
-use crate::export::{ExportError, export_realm};
 use crate::error::CliError;
+use crate::export::{ExportError, export_realm};
 use crate::import::records::Progress;
 use crate::output::print_note;
 use crate::private_file;

@@ -3,21 +3,22 @@
 use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::group::{
-    CREATE, CreateGroupRequest, DELETE, LIST, MOVE, MOVE_TO_TOP, MoveGroupRequest, SHOW, TREE, UPDATE, UpdateGroupRequest,
+    CREATE, CreateGroupRequest, DELETE, LIST, MOVE, MOVE_TO_TOP, MoveGroupRequest, SHOW, TREE, UPDATE,
+    UpdateGroupRequest,
 };
 use woad_admin_api::user::Label;
 use woad_admin_api::{Endpoint, JsonObject};
 
 use super::group_request::{self, GroupRequestCommand};
 use super::idempotency::IdempotencyArgs;
-use super::labels::{parse_label, format_labels};
+use super::labels::{format_labels, parse_label};
 use super::search::SearchListArgs;
 use super::{OperatorContext, empty_update_error};
 use crate::admin::{ApiCall, Paginator, format_reference};
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::input;
-use crate::table::{format_cell, render_columns, render_key_values, array_field as list_of, sanitise_text, extract_rows};
+use crate::table::{array_field, extract_rows, format_cell, render_columns, render_key_values, sanitise_text};
 
 #[derive(Subcommand)]
 pub(crate) enum GroupCommand {
@@ -152,7 +153,8 @@ fn format_members(group: &Value) -> String {
     /// The node stops counting here.
     const MAX_COUNT: u64 = 1000;
     let count = group.get("member_count").and_then(Value::as_u64).unwrap_or_default();
-    let mut names: Vec<String> = list_of(group, "members").iter().filter_map(Value::as_str).map(sanitise_text).collect();
+    let mut names: Vec<String> =
+        array_field(group, "members").iter().filter_map(Value::as_str).map(sanitise_text).collect();
     names.sort();
     let more = if u64::try_from(names.len()).is_ok_and(|listed| listed < count) { ", …" } else { "" };
     match count {
@@ -195,7 +197,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: GroupCommand) -> Re
             let question = format!("Delete group {group} of realm {realm}?");
             operator.confirm(&args.confirmation, args.group.build_call(&SHOW), &question).await?;
             match operator.delete(args.group.build_call(&DELETE), "group", group.as_str()).await {
-                Err(failure) if failure.is_kind("not-empty") => Err(not_empty_error(operator, &args.group, failure).await),
+                Err(failure) if failure.is_kind("not-empty") => {
+                    Err(not_empty_error(operator, &args.group, failure).await)
+                }
                 deleted => deleted,
             }
         }
@@ -220,11 +224,12 @@ async fn show_tree(operator: &OperatorContext, args: &GroupTreeArgs) -> Result<(
     view.map_err(|failure| match &args.group {
         None if failure.is_kind("no-such-realm") => {
             let argument = &args.realm;
-            failure.with_message(format!("there is no realm {argument}; if {argument} is a group: group tree --realm REALM {argument}"))
+            failure.with_message(format!(
+                "there is no realm {argument}; if {argument} is a group: group tree --realm REALM {argument}"
+            ))
         }
-        Some(group) if failure.is_kind("no-such-group") => {
-            failure.with_message(format!("there is no group {group} in realm {}; woadctl group list shows all", args.realm))
-        }
+        Some(group) if failure.is_kind("no-such-group") => failure
+            .with_message(format!("there is no group {group} in realm {}; woadctl group list shows all", args.realm)),
         _ => failure,
     })
 }
@@ -265,7 +270,12 @@ async fn update(operator: &OperatorContext, args: UpdateGroupArgs) -> Result<(),
     if input::merge_fields(None, &body)?.is_empty() {
         return Err(empty_update_error("group update"));
     }
-    operator.call_and_show(ApiCall::with_body(&UPDATE, &[&group.realm, &format_reference(&group.group)], &body), render_group).await
+    operator
+        .call_and_show(
+            ApiCall::with_body(&UPDATE, &[&group.realm, &format_reference(&group.group)], &body),
+            render_group,
+        )
+        .await
 }
 
 #[cfg(test)]

@@ -7,8 +7,8 @@ use woad_admin_api::group_request::{APPROVE, ApproveGroupRequest, LIST, REJECT, 
 use super::OperatorContext;
 use crate::admin::ApiCall;
 use crate::error::CliError;
+use crate::table::{extract_rows, render_columns, render_key_values};
 use crate::timestamp::{EpochMillis, parse_end};
-use crate::table::{render_columns, render_key_values, extract_rows};
 
 #[derive(Subcommand)]
 pub(crate) enum GroupRequestCommand {
@@ -17,7 +17,8 @@ pub(crate) enum GroupRequestCommand {
     /// Approve a request. The user joins the group and all its parent groups, and is notified by email.
     Approve(ApproveGroupRequestArgs),
     /// Reject a request. The user gets an email with the reason.
-    Refuse(RejectGroupRequestArgs),
+    #[command(alias = "refuse")]
+    Reject(RejectGroupRequestArgs),
 }
 
 /// The state of a request to join a group.
@@ -59,7 +60,7 @@ pub(crate) struct ApproveGroupRequestArgs {
     #[command(flatten)]
     request: GroupRequestArgs,
     /// End time of the membership; a date includes that whole day. Default: never.
-    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    #[arg(long, value_name = "TIME", value_parser = parse_end)]
     ends: Option<EpochMillis>,
 }
 
@@ -103,8 +104,13 @@ pub(crate) async fn run(operator: &OperatorContext, command: GroupRequestCommand
             let body = ApproveGroupRequest { ends_ms: ends.map(|EpochMillis(millis)| millis) };
             operator.call_and_show(ApiCall::with_body(&APPROVE, &[&realm, &id], &body), render_request).await
         }
-        GroupRequestCommand::Refuse(RejectGroupRequestArgs { request: GroupRequestArgs { realm, id }, reason }) => {
-            operator.call_and_show(ApiCall::with_body(&REJECT, &[&realm, &id], &RejectGroupRequest { reason }), render_request).await
+        GroupRequestCommand::Reject(RejectGroupRequestArgs { request: GroupRequestArgs { realm, id }, reason }) => {
+            operator
+                .call_and_show(
+                    ApiCall::with_body(&REJECT, &[&realm, &id], &RejectGroupRequest { reason }),
+                    render_request,
+                )
+                .await
         }
     }
 }

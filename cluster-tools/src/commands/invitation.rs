@@ -1,15 +1,15 @@
-//! `woadctl invite`: manages invitations.
+//! `woadctl invitation`: manages invitations.
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
-use woad_admin_api::invitation::{APPROVE, INVITE, CreateInvitationRequest, LIST, REJECT, RESEND, REVOKE};
+use woad_admin_api::invitation::{APPROVE, CreateInvitationRequest, INVITE, LIST, REJECT, RESEND, REVOKE};
 
-use super::OperatorContext;
 use super::idempotency::IdempotencyArgs;
+use super::{OperatorContext, not_found_error};
 use crate::admin::ApiCall;
 use crate::error::CliError;
-use crate::table::{format_cell, render_columns, extract_rows};
+use crate::table::{extract_rows, format_cell, render_columns, render_key_values};
 
 #[derive(Subcommand)]
 pub(crate) enum InvitationCommand {
@@ -17,14 +17,18 @@ pub(crate) enum InvitationCommand {
     Create(CreateInvitationArgs),
     /// List the invitations that have not been accepted yet.
     List(ListInvitationsArgs),
+    /// Show an invitation that has not been accepted yet.
+    Show(InvitationArgs),
     /// Send an invitation again. The earlier link stops working.
     Resend(InvitationArgs),
     /// Allow an existing user to accept an invitation that was sent to another email address.
     Approve(InvitationArgs),
     /// Reject an existing user's request to accept an invitation. The invitee can still use the link.
-    Refuse(InvitationArgs),
+    #[command(alias = "refuse")]
+    Reject(InvitationArgs),
     /// Revoke an invitation, so that its link stops working.
-    Withdraw(InvitationArgs),
+    #[command(alias = "withdraw")]
+    Revoke(InvitationArgs),
 }
 
 #[derive(Args)]
@@ -66,18 +70,34 @@ impl InvitationArgs {
     }
 }
 
+const FIELDS: [(&str, &str); 8] = [
+    ("id", "id"),
+    ("email", "email"),
+    ("name", "name"),
+    ("groups", "groups"),
+    ("invited by", "inviter"),
+    ("expires", "ends_ms"),
+    ("delivery", "mail"),
+    ("claimed by", "claimant"),
+];
+
 fn render_list(response: &Value) -> String {
     let keys = ["id", "email", "groups", "inviter", "ends_ms", "mail", "claimant"];
     render_columns(
-        &["ID", "ADDRESS", "GROUPS", "BY", "ENDS", "MAIL", "CLAIMED BY"],
+        &["ID", "EMAIL", "GROUPS", "INVITED BY", "EXPIRES", "DELIVERY", "CLAIMED BY"],
         &extract_rows(response, "invitations", &keys),
     )
 }
 
-/// Sends a request for an invitation and reports the outcome.
-async fn call_and_report(operator: &OperatorContext, args: InvitationArgs, endpoint: &Endpoint, outcome: &str) -> Result<(), CliError> {
+/// Sends a request for an invitation and reports the outcome: as the field `key` in JSON, and as `outcome` in text.
+async fn call_and_report(
+    operator: &OperatorContext,
+    args: InvitationArgs,
+    endpoint: &Endpoint,
+    (key, outcome): (&str, &str),
+) -> Result<(), CliError> {
     operator.call(args.build_call(endpoint)).await?;
-    operator.output.print(&json!({ outcome: args.id }), |_| format!("invitation {} is {outcome}\n", args.id))
+    operator.output.print(&json!({ key: args.id }), |_| format!("invitation {} is {outcome}\n", args.id))
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: InvitationCommand) -> Result<(), CliError> {
@@ -88,12 +108,24 @@ pub(crate) async fn run(operator: &OperatorContext, command: InvitationCommand) 
             let render = |created: &Value| format!("{} is invited\n", format_cell(created, "email"));
             operator.call_and_show(call, render).await.map_err(|failure| idempotency.add_retry_hint(failure))
         }
-        InvitationCommand::List(ListInvitationsArgs { realm }) => operator.call_and_show(ApiCall::new(&LIST, &[&realm]), render_list).await,
-        InvitationCommand::Resend(args) => {
-            operator.call_and_show(args.build_call(&RESEND), |sent| format!("invitation sent to {} again\n", format_cell(sent, "email"))).await
+        InvitationCommand::List(ListInvitationsArgs { realm }) => {
+            operator.call_and_show(ApiCall::new(&LIST, &[&realm]), render_list).await
         }
-        InvitationCommand::Approve(args) => call_and_report(operator, args, &APPROVE, "approved").await,
-        InvitationCommand::Refuse(args) => call_and_report(operator, args, &REJECT, "refused").await,
-        InvitationCommand::Withdraw(args) => call_and_report(operator, args, &REVOKE, "withdrawn").await,
+        InvitationCommand::Show(InvitationArgs { realm, id }) => {
+            let list = (ApiCall::new(&LIST, &[&realm]), "invitations");
+            let found = operator.find_listed(list, |entry| format_cell(entry, "id").eq_ignore_ascii_case(&id)).await?;
+            let missing = || not_found_error(&format!("invitation {id} in realm {realm}"), "invitation list");
+            operator.output.print(&found.ok_or_else(missing)?, |entry| render_key_values(entry, &FIELDS))
+        }
+        InvitationCommand::Resend(args) => {
+            operator
+                .call_and_show(args.build_call(&RESEND), |sent| {
+                    format!("invitation sent to {} again\n", format_cell(sent, "email"))
+                })
+                .await
+        }
+        InvitationCommand::Approve(args) => call_and_report(operator, args, &APPROVE, ("approved", "approved")).await,
+        InvitationCommand::Reject(args) => call_and_report(operator, args, &REJECT, ("refused", "rejected")).await,
+        InvitationCommand::Revoke(args) => call_and_report(operator, args, &REVOKE, ("withdrawn", "revoked")).await,
     }
 }

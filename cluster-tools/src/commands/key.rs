@@ -5,14 +5,16 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::Secret;
-use woad_admin_api::realm::{ALLOW_EDDSA, IMPORT_KEYS, ImportKeysRequest, KEYS, ROTATE_KEY, RotateKeyRequest, REVOKE_KEY};
+use woad_admin_api::realm::{
+    ALLOW_EDDSA, IMPORT_KEYS, ImportKeysRequest, KEYS, REVOKE_KEY, ROTATE_KEY, RotateKeyRequest,
+};
 
 use super::OperatorContext;
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::input;
-use crate::table::{render_columns, extract_rows};
+use crate::table::{extract_rows, render_columns};
 
 /// The warning that services with a cached key set reject new tokens for a while.
 const IMMEDIATE_ROTATION_WARNING: &str = "Services that cache the key set (FTS for a day, Rucio for 12 hours, most others for less) \
@@ -29,7 +31,8 @@ pub(crate) enum KeyCommand {
     /// Allow clients to have their ID tokens signed with Ed25519.
     AllowEddsa(AllowEddsaArgs),
     /// Remove a possibly compromised key from the key set. Tokens that it signed become invalid.
-    Withdraw(RevokeKeyArgs),
+    #[command(alias = "withdraw")]
+    Revoke(RevokeKeyArgs),
 }
 
 #[derive(Args)]
@@ -46,8 +49,8 @@ pub(crate) struct RotateKeyArgs {
     #[arg(long, value_name = "ALG", value_parser = ["ES256", "RS256"], ignore_case = true)]
     alg: String,
     /// Sign with the next key immediately, instead of two days after it was published. For emergencies.
-    #[arg(long)]
-    at_once: bool,
+    #[arg(long, alias = "at-once")]
+    immediately: bool,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
 }
@@ -90,13 +93,16 @@ fn render_keys(response: &Value) -> String {
 
 pub(crate) async fn run(operator: &OperatorContext, command: KeyCommand) -> Result<(), CliError> {
     match command {
-        KeyCommand::List(ListKeysArgs { realm }) => operator.call_and_show(ApiCall::new(&KEYS, &[&realm]), render_keys).await,
-        KeyCommand::Rotate(RotateKeyArgs { realm, alg, at_once, confirmation }) => {
-            if at_once {
-                let question = format!("Start signing with a new {alg} key in realm {realm} now? {IMMEDIATE_ROTATION_WARNING}.");
+        KeyCommand::List(ListKeysArgs { realm }) => {
+            operator.call_and_show(ApiCall::new(&KEYS, &[&realm]), render_keys).await
+        }
+        KeyCommand::Rotate(RotateKeyArgs { realm, alg, immediately, confirmation }) => {
+            if immediately {
+                let question =
+                    format!("Start signing with a new {alg} key in realm {realm} now? {IMMEDIATE_ROTATION_WARNING}.");
                 operator.confirm(&confirmation, ApiCall::new(&KEYS, &[&realm]), &question).await?;
             }
-            let body = RotateKeyRequest { alg: alg.to_ascii_uppercase(), at_once };
+            let body = RotateKeyRequest { alg: alg.to_ascii_uppercase(), at_once: immediately };
             operator.call_and_show(ApiCall::with_body(&ROTATE_KEY, &[&realm], &body), render_keys).await
         }
         KeyCommand::Import(ImportKeysArgs { realm, file, signs }) => {
@@ -106,13 +112,13 @@ pub(crate) async fn run(operator: &OperatorContext, command: KeyCommand) -> Resu
         KeyCommand::AllowEddsa(AllowEddsaArgs { realm, confirmation }) => {
             let question = format!(
                 "Publish an Ed25519 key in realm {realm}? Some services reject a whole key set, and with it \
-                 every token, if it has a key type that they do not know; `woadctl key withdraw` removes the key \
+                 every token, if it has a key type that they do not know; `woadctl key revoke` removes the key \
                  again."
             );
             operator.confirm(&confirmation, ApiCall::new(&KEYS, &[&realm]), &question).await?;
             operator.call_and_show(ApiCall::new(&ALLOW_EDDSA, &[&realm]), render_keys).await
         }
-        KeyCommand::Withdraw(RevokeKeyArgs { realm, kid, confirmation }) => {
+        KeyCommand::Revoke(RevokeKeyArgs { realm, kid, confirmation }) => {
             let question = format!(
                 "Revoke key {kid} of realm {realm}? Every token that it signed will be rejected: by Woad \
                  immediately, and by services that cache the key set when they fetch it again."

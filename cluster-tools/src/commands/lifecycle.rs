@@ -2,22 +2,24 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::lifecycle::{APPROVE, LIST, EXEMPT, ExemptRequest};
+use woad_admin_api::lifecycle::{APPROVE, EXEMPT, ExemptRequest, LIST};
 
 use super::OperatorContext;
 use crate::admin::{ApiCall, Paginator};
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::table::{format_cell, render_columns, array_field};
+use crate::table::{array_field, format_cell, render_columns};
 
 #[derive(Subcommand)]
 pub(crate) enum LifecycleCommand {
     /// Show the accounts and clients that are expiring, their stage, and which of them await your approval.
     Show(ShowLifecycleArgs),
     /// Approve all suspensions and removals that are on hold because there are many of them.
-    GoOn(ApproveLifecycleArgs),
+    #[command(alias = "go-on")]
+    Approve(ApproveLifecycleArgs),
     /// Exempt a user or a client from expiry. One that was already suspended is resumed.
-    Spare(ExemptArgs),
+    #[command(alias = "spare")]
+    Exempt(ExemptArgs),
 }
 
 #[derive(Args)]
@@ -67,8 +69,8 @@ fn render_expiries(expiries: &[Value]) -> String {
     match expiries.iter().filter(|entry| needs_approval(entry)).count() {
         0 => listed,
         pending => format!(
-            "{listed}\n{pending} await your approval. `woadctl lifecycle go-on` suspends or removes them, \
-             `woadctl lifecycle spare` exempts one.\n"
+            "{listed}\n{pending} await your approval. `woadctl lifecycle approve` suspends or removes them, \
+             `woadctl lifecycle exempt` exempts one.\n"
         ),
     }
 }
@@ -76,11 +78,13 @@ fn render_expiries(expiries: &[Value]) -> String {
 pub(crate) async fn run(operator: &OperatorContext, command: LifecycleCommand) -> Result<(), CliError> {
     match command {
         LifecycleCommand::Show(ShowLifecycleArgs { realm }) => {
-            let expiries = Paginator::new(&operator.admin, "ends", || ApiCall::new(&LIST, &[&realm])).fetch_all().await?;
+            let expiries =
+                Paginator::new(&operator.admin, "ends", || ApiCall::new(&LIST, &[&realm])).fetch_all().await?;
             operator.output.print(&json!({ "ends": expiries }), |listing| render_expiries(array_field(listing, "ends")))
         }
-        LifecycleCommand::GoOn(ApproveLifecycleArgs { realm, confirmation }) => {
-            let question = format!("Suspend or remove all accounts and clients in realm {realm} that await your approval?");
+        LifecycleCommand::Approve(ApproveLifecycleArgs { realm, confirmation }) => {
+            let question =
+                format!("Suspend or remove all accounts and clients in realm {realm} that await your approval?");
             operator.confirm(&confirmation, ApiCall::new(&LIST, &[&realm]), &question).await?;
             let approved = approve_all(operator, &realm).await?;
             operator.output.print(&json!({ "approved": approved }), |_| match approved {
@@ -88,10 +92,12 @@ pub(crate) async fn run(operator: &OperatorContext, command: LifecycleCommand) -
                 _ => format!("{approved} will be suspended or removed when due, most within minutes\n"),
             })
         }
-        LifecycleCommand::Spare(ExemptArgs { realm, whom: ExemptSubjectArgs { user, client } }) => {
+        LifecycleCommand::Exempt(ExemptArgs { realm, whom: ExemptSubjectArgs { user, client } }) => {
             let subject = user.as_ref().or(client.as_ref()).cloned().unwrap_or_default();
             operator.call(ApiCall::with_body(&EXEMPT, &[&realm], &ExemptRequest { user, client })).await?;
-            operator.output.print(&json!({ "spared": subject }), |exempted| format!("{} is exempt\n", format_cell(exempted, "spared")))
+            operator.output.print(&json!({ "spared": subject }), |exempted| {
+                format!("{} is exempt\n", format_cell(exempted, "spared"))
+            })
         }
     }
 }

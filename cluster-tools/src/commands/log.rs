@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_admin_api::cluster::{LOG_LEVELS, SetLogLevelRequest, SET_LOG_LEVEL};
+use woad_admin_api::cluster::{LOG_LEVELS, SET_LOG_LEVEL, SetLogLevelRequest};
 
 use super::OperatorContext;
 use super::token::parse_whole_seconds;
 use crate::admin::ApiCall;
 use crate::error::CliError;
-use crate::table::{render_columns, extract_rows};
+use crate::table::{extract_rows, render_columns};
 
 #[derive(Subcommand)]
 pub(crate) enum LogCommand {
@@ -27,7 +27,7 @@ pub(crate) struct SetLogLevelArgs {
     /// Log level: error, warn, info, debug or trace. It can also be set per target, as in `info,raft_store=debug`.
     level: String,
     /// Duration of the change, such as 10m or 2h; at most 7d.
-    #[arg(long = "for", value_name = "TIME", default_value = "15m", value_parser = parse_whole_seconds)]
+    #[arg(long = "for", value_name = "DURATION", default_value = "15m", value_parser = parse_whole_seconds)]
     time: Duration,
 }
 
@@ -38,7 +38,9 @@ fn render_levels(response: &Value) -> String {
 pub(crate) async fn run(operator: &OperatorContext, command: LogCommand) -> Result<(), CliError> {
     let request = match command {
         LogCommand::Show => return operator.call_and_show(ApiCall::new(&LOG_LEVELS, &[]), render_levels).await,
-        LogCommand::Set(SetLogLevelArgs { level, time: duration }) => SetLogLevelRequest { level: Some(level), seconds: Some(duration.as_secs()) },
+        LogCommand::Set(SetLogLevelArgs { level, time: duration }) => {
+            SetLogLevelRequest { level: Some(level), seconds: Some(duration.as_secs()) }
+        }
         LogCommand::Reset => SetLogLevelRequest::default(),
     };
     operator.call_and_show(ApiCall::with_body(&SET_LOG_LEVEL, &[], &request), render_levels).await

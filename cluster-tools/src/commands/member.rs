@@ -3,15 +3,17 @@
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
-use woad_admin_api::group::{ADD_MANAGER, ADD_MEMBER, MANAGERS, MEMBERS, REMOVE_MANAGER, REMOVE_MEMBER, MembershipPeriod};
+use woad_admin_api::group::{
+    ADD_MANAGER, ADD_MEMBER, MANAGERS, MEMBERS, MembershipPeriod, REMOVE_MANAGER, REMOVE_MEMBER,
+};
 
 use super::OperatorContext;
 use super::group::GroupArgs;
 use super::search::SearchArgs;
 use crate::admin::{ApiCall, Paginator, format_reference};
 use crate::error::CliError;
+use crate::table::{extract_rows, format_cell, render_columns, render_key_values};
 use crate::timestamp::{EpochMillis, parse_end, parse_start};
-use crate::table::{format_cell, render_columns, render_key_values, extract_rows};
 
 #[derive(Subcommand)]
 pub(crate) enum MemberCommand {
@@ -67,11 +69,11 @@ pub(crate) struct AddMemberArgs {
     #[command(flatten)]
     pair: GroupUserArgs,
     /// Start time of the membership, such as 2027-01-31 or "2027-01-31 12:00". Default: now.
-    #[arg(long, value_name = "MOMENT", value_parser = parse_start)]
+    #[arg(long, value_name = "TIME", value_parser = parse_start)]
     starts: Option<EpochMillis>,
     /// End time of the membership; a date includes that whole day. Default: never for a new membership, unchanged for
     /// an existing one.
-    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    #[arg(long, value_name = "TIME", value_parser = parse_end)]
     ends: Option<EpochMillis>,
 }
 
@@ -83,7 +85,11 @@ pub(crate) async fn run_member(operator: &OperatorContext, command: MemberComman
             let millis = |timestamp: Option<EpochMillis>| timestamp.map_or(0, |EpochMillis(millis)| millis);
             let period = MembershipPeriod { starts_ms: millis(args.starts), ends_ms: millis(args.ends) };
             let has_period = args.starts.is_some() || args.ends.is_some();
-            let call = if has_period { ApiCall::with_body(&ADD_MEMBER, &parts, &period) } else { ApiCall::new(&ADD_MEMBER, &parts) };
+            let call = if has_period {
+                ApiCall::with_body(&ADD_MEMBER, &parts, &period)
+            } else {
+                ApiCall::new(&ADD_MEMBER, &parts)
+            };
             operator.call_and_show(call, render_membership).await
         }
         MemberCommand::Remove(pair) => pair.remove(operator, &REMOVE_MEMBER).await,
@@ -95,7 +101,10 @@ pub(crate) async fn run_member(operator: &OperatorContext, command: MemberComman
 fn render_membership(member: &Value) -> String {
     // Nodes of earlier versions return only the group's ID.
     let group = if member.get("group_name").is_some() { "group_name" } else { "group" };
-    render_key_values(member, &[("user", "user_name"), ("group", group), ("starts", "starts_ms"), ("ends", "ends_ms")])
+    render_key_values(
+        member,
+        &[("user", "user_name"), ("group", group), ("starts", "starts_ms"), ("expires", "ends_ms")],
+    )
 }
 
 async fn list_members(operator: &OperatorContext, args: &ListMembersArgs) -> Result<(), CliError> {
@@ -104,7 +113,7 @@ async fn list_members(operator: &OperatorContext, args: &ListMembersArgs) -> Res
     operator.output.print(&matched.to_json("members"), |response| {
         let (mut keys, mut headings) = (
             vec!["user_name", "name", "created_ms", "starts_ms", "ends_ms"],
-            vec!["USER NAME", "NAME", "SINCE", "VALID FROM", "ENDS"],
+            vec!["USER NAME", "NAME", "SINCE", "VALID FROM", "EXPIRES"],
         );
         if operator.output.is_wide() {
             keys.push("user");
@@ -117,11 +126,15 @@ async fn list_members(operator: &OperatorContext, args: &ListMembersArgs) -> Res
 }
 
 pub(crate) async fn run_manager(operator: &OperatorContext, command: ManagerCommand) -> Result<(), CliError> {
-    let render_managers = |response: &Value| render_columns(&["USER NAME", "ID"], &extract_rows(response, "managers", &["user_name", "user"]));
+    let render_managers = |response: &Value| {
+        render_columns(&["USER NAME", "ID"], &extract_rows(response, "managers", &["user_name", "user"]))
+    };
     match command {
         ManagerCommand::Add(pair) => {
             let parts = pair.path_params();
-            operator.call_and_show(ApiCall::new(&ADD_MANAGER, &parts.each_ref().map(String::as_str)), render_managers).await
+            operator
+                .call_and_show(ApiCall::new(&ADD_MANAGER, &parts.each_ref().map(String::as_str)), render_managers)
+                .await
         }
         ManagerCommand::Remove(pair) => pair.remove(operator, &REMOVE_MANAGER).await,
         ManagerCommand::List(group) => operator.call_and_show(group.build_call(&MANAGERS), render_managers).await,

@@ -26,7 +26,11 @@ pub(super) struct NameCache(HashMap<String, String>);
 
 impl NameCache {
     /// Fetches the names of objects in a realm. An object that no longer exists, or never did, keeps its ID.
-    pub(super) async fn fetch(operator: &OperatorContext, realm: &str, ids: impl IntoIterator<Item = (ObjectKind, String)>) -> Self {
+    pub(super) async fn fetch(
+        operator: &OperatorContext,
+        realm: &str,
+        ids: impl IntoIterator<Item = (ObjectKind, String)>,
+    ) -> Self {
         let ids: BTreeSet<_> = ids.into_iter().filter(|(_, id)| is_id(id)).collect();
         let lookup = async |(kind, id): (ObjectKind, String)| {
             let parts = [realm, &id];
@@ -38,7 +42,8 @@ impl NameCache {
             let name = format_cell(&operator.call(call).await.ok()?, name_key);
             Some((id, name)).filter(|(_, name)| name != "-")
         };
-        let resolved = stream::iter(ids).map(lookup).buffer_unordered(MAX_PARALLEL).filter_map(async |resolved| resolved);
+        let resolved =
+            stream::iter(ids).map(lookup).buffer_unordered(MAX_PARALLEL).filter_map(async |resolved| resolved);
         Self(resolved.collect().await)
     }
 

@@ -6,7 +6,7 @@ use crate::admin::{AdminClient, ApiCall};
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::OutputFormat;
-use crate::table::{format_cell, array_field};
+use crate::table::{array_field, format_cell};
 
 /// The context of every command: the admin API client and the output format.
 pub(crate) struct OperatorContext {
@@ -21,7 +21,12 @@ impl OperatorContext {
 
     /// Asks for confirmation of a destructive action, after the request `look` has shown that its object exists. With
     /// `--yes` the lookup is skipped, because the action itself reports a missing object.
-    pub(super) async fn confirm(&self, confirmation: &ConfirmationArgs, look: ApiCall, question: &str) -> Result<(), CliError> {
+    pub(super) async fn confirm(
+        &self,
+        confirmation: &ConfirmationArgs,
+        look: ApiCall,
+        question: &str,
+    ) -> Result<(), CliError> {
         if !confirmation.yes {
             self.call(look).await?;
         }
@@ -39,9 +44,18 @@ impl OperatorContext {
         question: &str,
     ) -> Result<(), CliError> {
         if !confirmation.yes && !array_field(&self.call(look).await?, member).iter().any(is_it) {
-            return Err(CliError::NotFound(format!("there is no {what}; woadctl {all} shows all")));
+            return Err(not_found_error(what, all));
         }
         confirmation.confirm(question)
+    }
+
+    /// Returns the entry of the list `field` that `is_target` identifies, for objects that the API only returns in lists.
+    pub(super) async fn find_listed(
+        &self,
+        (list, field): (ApiCall, &str),
+        is_target: impl Fn(&Value) -> bool,
+    ) -> Result<Option<Value>, CliError> {
+        Ok(array_field(&self.call(list).await?, field).iter().find(|entry| is_target(entry)).cloned())
     }
 
     /// Sends a delete request, and reports `name` as deleted.
@@ -63,7 +77,11 @@ impl OperatorContext {
     }
 
     /// Sends a request and prints the response.
-    pub(super) async fn call_and_show(&self, call: ApiCall, table: impl FnOnce(&Value) -> String) -> Result<(), CliError> {
+    pub(super) async fn call_and_show(
+        &self,
+        call: ApiCall,
+        table: impl FnOnce(&Value) -> String,
+    ) -> Result<(), CliError> {
         self.output.print(&self.call(call).await?, table)
     }
 }
@@ -71,4 +89,27 @@ impl OperatorContext {
 /// Returns the error for an update command that specifies no change.
 pub(super) fn empty_update_error(command: &str) -> CliError {
     CliError::Usage(format!("no changes specified; woadctl {command} --help lists the options"))
+}
+
+/// Returns the error for an object that is missing from the list that `list_command` shows.
+pub(super) fn not_found_error(label: &str, list_command: &str) -> CliError {
+    CliError::NotFound(format!("there is no {label}; woadctl {list_command} shows all"))
+}
+
+/// Returns the error for a `create` command of `noun` whose object exists already.
+pub(super) fn already_exists_error(label: &str, noun: &str) -> CliError {
+    CliError::AlreadyExists(format!("{label} already exists; woadctl {noun} update changes it"))
+}
+
+/// Returns the new value of a list field: the current one if no values are given. An empty value clears the list.
+pub(super) fn updated_list(given: &[String], current: &Value, field: &str) -> Value {
+    if given.is_empty() {
+        return array_field(current, field).into();
+    }
+    given.iter().map(String::as_str).filter(|value| !value.is_empty()).collect()
+}
+
+/// Returns the new value of an optional text field: the current one if no value is given. An empty value clears it.
+pub(super) fn updated_text(given: Option<&str>, current: &Value, field: &str) -> Value {
+    given.or_else(|| current.get(field)?.as_str()).filter(|value| !value.is_empty()).into()
 }

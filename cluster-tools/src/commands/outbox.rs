@@ -1,17 +1,17 @@
-//! The outbox operations that `woadctl mail` and `woadctl webhook` share.
+//! The outbox operations that `woadctl email` and `woadctl webhook` share.
 
 use std::time::{Duration, Instant};
 
 use clap::{Args, ValueEnum};
 use serde_json::{Value, json};
 use tokio::time::sleep;
-use woad_admin_api::outbox::{DROP, LIST, RETRY, SHOW, TEST, SendTestMessageRequest};
+use woad_admin_api::outbox::{DROP, LIST, RETRY, SHOW, SendTestMessageRequest, TEST};
 
 use super::OperatorContext;
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::table::{format_cell, render_columns, render_key_values, sanitise_text, extract_rows};
+use crate::table::{extract_rows, format_cell, render_columns, render_key_values, sanitise_text};
 
 /// The time to wait for the outcome of a test. It is longer than a mail server may take to become ready for a message.
 const TEST_TIMEOUT: Duration = Duration::from_secs(40);
@@ -53,6 +53,11 @@ pub(crate) struct ConfirmMessageArgs {
     confirmation: ConfirmationArgs,
 }
 
+/// Returns the noun for a kind of message in the API, which is also the name of its command.
+fn noun_for(kind: &str) -> &str {
+    if kind == "mail" { "email" } else { kind }
+}
+
 /// Sends a test message, waits for its first delivery attempt, and reports whether it arrived.
 pub(super) async fn send_test(operator: &OperatorContext, test: &SendTestMessageRequest) -> Result<(), CliError> {
     let mut message = operator.call(ApiCall::with_body(&TEST, &[], test)).await?;
@@ -61,7 +66,8 @@ pub(super) async fn send_test(operator: &OperatorContext, test: &SendTestMessage
         sleep(POLL_INTERVAL).await;
         message = operator.call(ApiCall::new(&SHOW, &[&id])).await?;
     }
-    let (state, response, kind) = (format_cell(&message, "state"), format_cell(&message, "answer"), &test.kind);
+    let (state, response, kind) =
+        (format_cell(&message, "state"), format_cell(&message, "answer"), noun_for(&test.kind));
     if state == "sent" {
         return operator.output.print(&message, |message| {
             let response = if response == "-" { String::new() } else { format!(": {response}") };
@@ -75,7 +81,9 @@ pub(super) async fn send_test(operator: &OperatorContext, test: &SendTestMessage
 fn describe_undelivered(kind: &str, id: &str, state: &str, response: &str) -> String {
     match state {
         "under-way" => format!("the receiver has the {kind} but has not responded yet; see `woadctl {kind} show {id}`"),
-        "waiting" => format!("the {kind} did not arrive: {response}; it will be retried; see `woadctl {kind} show {id}`"),
+        "waiting" => {
+            format!("the {kind} did not arrive: {response}; it will be retried; see `woadctl {kind} show {id}`")
+        }
         _ => format!("the {kind} did not arrive: {response}; `woadctl {kind} retry {id}` sends it again"),
     }
 }
@@ -97,7 +105,10 @@ pub(super) async fn list(operator: &OperatorContext, kind: &str, args: &ListMess
     operator
         .call_and_show(call, |response| {
             let keys = ["id", "state", "to", "about", "created_ms", "attempts", "answer"];
-            render_columns(&["ID", "STATE", "TO", "ABOUT", "WRITTEN", "TRIES", "ANSWER"], &extract_rows(response, "messages", &keys))
+            render_columns(
+                &["ID", "STATE", "TO", "ABOUT", "CREATED", "ATTEMPTS", "RESPONSE"],
+                &extract_rows(response, "messages", &keys),
+            )
         })
         .await
 }
@@ -111,10 +122,10 @@ fn render_message(message: &Value) -> String {
         ("to", "to"),
         ("about", "about"),
         ("priority", "priority"),
-        ("written", "created_ms"),
+        ("created", "created_ms"),
         ("next attempt", "next_ms"),
-        ("tries", "attempts"),
-        ("answer", "answer"),
+        ("attempts", "attempts"),
+        ("response", "answer"),
         ("node", "node"),
     ];
     let mut out = render_key_values(message, &names);
@@ -141,17 +152,21 @@ pub(super) async fn show(operator: &OperatorContext, MessageArgs { id }: Message
 
 pub(super) async fn retry(operator: &OperatorContext, kind: &str, args: ConfirmMessageArgs) -> Result<(), CliError> {
     let ConfirmMessageArgs { id, confirmation } = args;
+    let kind = noun_for(kind);
     let message = operator.call(ApiCall::new(&SHOW, &[&id])).await?;
     if format_cell(&message, "state") == "in-doubt" {
         let to = format_cell(&message, "to");
-        confirmation
-            .confirm(&format!("Send the {kind} again? {to} may have received it already: {}.", format_cell(&message, "answer")))?;
+        confirmation.confirm(&format!(
+            "Send the {kind} again? {to} may have received it already: {}.",
+            format_cell(&message, "answer")
+        ))?;
     }
     operator.call_and_show(ApiCall::new(&RETRY, &[&id]), |_| format!("the {kind} {id} is being sent now\n")).await
 }
 
 pub(super) async fn discard(operator: &OperatorContext, kind: &str, args: ConfirmMessageArgs) -> Result<(), CliError> {
     let ConfirmMessageArgs { id, confirmation } = args;
+    let kind = noun_for(kind);
     let question = format!("Drop the {kind} {id}? It will never be sent, and its content will be deleted.");
     operator.confirm(&confirmation, ApiCall::new(&SHOW, &[&id]), &question).await?;
     operator.call(ApiCall::new(&DROP, &[&id])).await?;
@@ -164,12 +179,14 @@ mod tests {
 
     #[test]
     fn email_being_accepted_is_not_reported_as_failed() {
-        let describe = |state, response| describe_undelivered("mail", "1-2", state, response);
+        let describe = |state, response| describe_undelivered(noun_for("mail"), "1-2", state, response);
         assert_eq!(
             describe("under-way", "-"),
-            "the receiver has the mail, and has not answered yet; see `woadctl mail show 1-2`"
+            "the receiver has the email but has not responded yet; see `woadctl email show 1-2`"
         );
-        assert!(describe("waiting", "451 later").starts_with("the mail did not arrive: 451 later; it is tried again"));
-        assert!(describe("in-doubt", "no answer").ends_with("`woadctl mail retry 1-2` sends it once more"));
+        assert!(
+            describe("waiting", "451 later").starts_with("the email did not arrive: 451 later; it will be retried")
+        );
+        assert!(describe("in-doubt", "no answer").ends_with("`woadctl email retry 1-2` sends it again"));
     }
 }

@@ -3,18 +3,18 @@
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Deserialize;
 use serde_json::Value;
-use woad_admin_api::authorization::{SimulateScopePolicyRequest, SIMULATE_SCOPE_POLICY};
-use woad_admin_api::scope_policy::{CREATE, DELETE, LIST, ScopePolicyRequest, REPLACE, SHOW};
+use woad_admin_api::authorization::{SIMULATE_SCOPE_POLICY, SimulateScopePolicyRequest};
+use woad_admin_api::scope_policy::{CREATE, DELETE, LIST, REPLACE, SHOW, ScopePolicyRequest};
 
 use super::idempotency::IdempotencyArgs;
-use super::names::{ObjectKind, NameCache};
+use super::names::{NameCache, ObjectKind};
 use super::report::{self, ReportFormatArgs};
 use super::scope_list::parse_scopes;
 use super::{OperatorContext, empty_update_error};
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::table::{format_cell, render_columns, render_key_values, array_field};
+use crate::table::{array_field, format_cell, render_columns, render_key_values};
 
 #[derive(Subcommand)]
 pub(crate) enum PolicyCommand {
@@ -120,8 +120,8 @@ pub(crate) struct UpdatePolicyArgs {
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
     /// Apply to all users.
-    #[arg(long, conflicts_with_all = ["user", "group"])]
-    everybody: bool,
+    #[arg(long, alias = "everybody", conflicts_with_all = ["user", "group"])]
+    all_users: bool,
     /// Description of the policy; an empty value removes it.
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
@@ -163,18 +163,24 @@ async fn resolve_names(operator: &OperatorContext, realm: &str, policies: &[Valu
     if !operator.output.is_table() {
         return NameCache::default();
     }
-    let referenced_ids = |policy: &Value| [(ObjectKind::User, format_cell(policy, "user")), (ObjectKind::Group, format_cell(policy, "group"))];
+    let referenced_ids = |policy: &Value| {
+        [(ObjectKind::User, format_cell(policy, "user")), (ObjectKind::Group, format_cell(policy, "group"))]
+    };
     NameCache::fetch(operator, realm, policies.iter().flat_map(referenced_ids)).await
 }
 
 /// Formats the users that a policy applies to.
 fn format_subject(policy: &Value, names: &NameCache) -> String {
     let subject = match (format_cell(policy, "user").as_str(), format_cell(policy, "group").as_str()) {
-        ("-", "-") => "everybody".to_owned(),
+        ("-", "-") => "all users".to_owned(),
         ("-", group) => format!("group {}", names.name_or_id(group)),
         (user, _) => format!("user {}", names.name_or_id(user)),
     };
-    if policy.get("attribute").is_some() { format!("{subject} with {}", format_cell(policy, "attribute")) } else { subject }
+    if policy.get("attribute").is_some() {
+        format!("{subject} with {}", format_cell(policy, "attribute"))
+    } else {
+        subject
+    }
 }
 
 /// Sends a request and prints the policy in the response.
@@ -231,9 +237,15 @@ pub(crate) async fn run(operator: &OperatorContext, command: PolicyCommand) -> R
 }
 
 /// Lists who would gain or lose which scopes.
-async fn simulate(operator: &OperatorContext, realm: &str, without: Option<u64>, with: Option<ScopePolicyRequest>) -> Result<(), CliError> {
+async fn simulate(
+    operator: &OperatorContext,
+    realm: &str,
+    without: Option<u64>,
+    with: Option<ScopePolicyRequest>,
+) -> Result<(), CliError> {
     let trial = SimulateScopePolicyRequest { without, with };
-    report::show(operator, ReportFormatArgs::default(), || ApiCall::with_body(&SIMULATE_SCOPE_POLICY, &[realm], &trial)).await
+    report::show(operator, ReportFormatArgs::default(), || ApiCall::with_body(&SIMULATE_SCOPE_POLICY, &[realm], &trial))
+        .await
 }
 
 async fn create(operator: &OperatorContext, args: CreatePolicyArgs) -> Result<(), CliError> {
@@ -279,7 +291,7 @@ struct StoredPolicy {
 impl UpdatePolicyArgs {
     /// Returns whether no option specifies a change.
     const fn is_empty(&self) -> bool {
-        let subject = self.user.is_some() || self.group.is_some() || self.everybody;
+        let subject = self.user.is_some() || self.group.is_some() || self.all_users;
         let changes_fields = self.rule.is_some()
             || self.matching.is_some()
             || self.description.is_some()
@@ -290,7 +302,7 @@ impl UpdatePolicyArgs {
 
     /// Returns the old policy with the changes from the options applied.
     fn apply_to(self, old: ScopePolicyRequest) -> ScopePolicyRequest {
-        let subject = self.user.is_some() || self.group.is_some() || self.everybody;
+        let subject = self.user.is_some() || self.group.is_some() || self.all_users;
         let (user, group) = if subject { (self.user, self.group) } else { (old.user, old.group) };
         ScopePolicyRequest {
             description: self.description.unwrap_or(old.description),
@@ -321,5 +333,6 @@ async fn update(operator: &OperatorContext, args: UpdatePolicyArgs) -> Result<()
     if args.dry_run {
         return simulate(operator, &realm, Some(args.policy.id), Some(args.apply_to(policy))).await;
     }
-    call_and_show(operator, &realm, ApiCall::with_body(&REPLACE, &parts, &args.apply_to(policy)).if_revision(revision)).await
+    call_and_show(operator, &realm, ApiCall::with_body(&REPLACE, &parts, &args.apply_to(policy)).if_revision(revision))
+        .await
 }

@@ -16,7 +16,7 @@ use crate::admin::{AdminClient, ApiCall};
 use crate::connection::ConnectionArgs;
 use crate::error::CliError;
 use crate::input;
-use crate::table::{format_cell, render_columns, render_key_values, array_field, extract_rows};
+use crate::table::{array_field, extract_rows, format_cell, render_columns, render_key_values};
 
 /// The maximum number of bytes read from a logo. The node's limit is lower, so that it is the node that rejects a large
 /// logo.
@@ -97,7 +97,9 @@ pub(crate) async fn find_only_realm(connection: &ConnectionArgs) -> Result<Strin
         [] => Err(CliError::Usage("there is no realm yet; woadctl realm create creates one".to_owned())),
         [first, ..] => {
             let all = ids.join(", ");
-            Err(CliError::Usage(format!("there are several realms: {all}. Pass --realm {first}, or set WOAD_REALM={first}")))
+            Err(CliError::Usage(format!(
+                "there are several realms: {all}. Pass --realm {first}, or set WOAD_REALM={first}"
+            )))
         }
     }
 }

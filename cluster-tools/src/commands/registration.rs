@@ -13,7 +13,7 @@ use super::OperatorContext;
 use super::labels::parse_label;
 use crate::admin::ApiCall;
 use crate::error::CliError;
-use crate::table::{format_cell, render_columns, render_key_values, array_field, extract_rows};
+use crate::table::{array_field, extract_rows, format_cell, render_columns, render_key_values};
 
 #[derive(Subcommand)]
 pub(crate) enum RegistrationCommand {
@@ -24,7 +24,8 @@ pub(crate) enum RegistrationCommand {
     /// Approve a request and create the account. The applicant gets an email with a link to choose a password.
     Approve(ApproveRegistrationArgs),
     /// Reject a request. The applicant gets an email with the reason, if they have verified their email address.
-    Refuse(RejectRegistrationArgs),
+    #[command(alias = "refuse")]
+    Reject(RejectRegistrationArgs),
     /// Resend the link that an applicant is waiting for, optionally to a corrected email address.
     Resend(ResendRegistrationArgs),
     /// Ask an applicant whether an existing account is theirs. Their second login is then linked to that account.
@@ -119,24 +120,26 @@ const FIELDS: [(&str, &str); 12] = [
     ("user name", "user_name"),
     ("given name", "given_name"),
     ("family name", "family_name"),
-    ("e-mail", "email"),
+    ("email", "email"),
     ("groups", "groups"),
     ("certificate", "certificate"),
     ("notes", "notes"),
     ("since", "created_ms"),
-    ("mail", "mail"),
+    ("delivery", "mail"),
     ("mail server", "mail_answer"),
 ];
 
 fn render_registration(registration: &Value) -> String {
     let similar = array_field(registration, "similar").iter();
-    let similar = similar.map(|candidate| format!("may be {}: same {}\n", format_cell(candidate, "user_name"), format_cell(candidate, "by")));
+    let similar = similar.map(|candidate| {
+        format!("may be {}: same {}\n", format_cell(candidate, "user_name"), format_cell(candidate, "by"))
+    });
     render_key_values(registration, &FIELDS) + &similar.collect::<String>()
 }
 
 fn render_list(response: &Value) -> String {
     let keys = ["user_name", "given_name", "family_name", "email", "status", "created_ms", "mail", "groups", "id"];
-    let headings = ["USER", "GIVEN", "FAMILY", "ADDRESS", "STATUS", "SINCE", "MAIL", "GROUPS", "ID"];
+    let headings = ["USER", "GIVEN NAME", "FAMILY NAME", "EMAIL", "STATUS", "SINCE", "DELIVERY", "GROUPS", "ID"];
     render_columns(&headings, &extract_rows(response, "registrations", &keys))
 }
 
@@ -147,7 +150,11 @@ impl RegistrationArgs {
 }
 
 /// Decides one registration request, or all confirmed ones in turn. An error for one request does not stop the others.
-async fn decide(operator: &OperatorContext, selector: RegistrationSelectorArgs, call: impl Fn(&[&str]) -> ApiCall) -> Result<(), CliError> {
+async fn decide(
+    operator: &OperatorContext,
+    selector: RegistrationSelectorArgs,
+    call: impl Fn(&[&str]) -> ApiCall,
+) -> Result<(), CliError> {
     let RegistrationSelectorArgs { realm, registration, .. } = selector;
     if let Some(registration) = registration {
         return operator.call_and_show(call(&[&realm, &registration]), render_registration).await;
@@ -172,22 +179,36 @@ pub(crate) async fn run(operator: &OperatorContext, command: RegistrationCommand
         RegistrationCommand::List(ListRegistrationsArgs { realm, status }) => {
             let status = status.and_then(|status| Some(status.to_possible_value()?.get_name().to_owned()));
             let call = ApiCall::new(&LIST, &[&realm]);
-            operator.call_and_show(status.iter().fold(call, |call, status| call.query("status", status)), render_list).await
+            operator
+                .call_and_show(status.iter().fold(call, |call, status| call.query("status", status)), render_list)
+                .await
         }
-        RegistrationCommand::Show(args) => operator.call_and_show(ApiCall::new(&SHOW, &args.path_params()), render_registration).await,
+        RegistrationCommand::Show(args) => {
+            operator.call_and_show(ApiCall::new(&SHOW, &args.path_params()), render_registration).await
+        }
         RegistrationCommand::Approve(ApproveRegistrationArgs { which: selector, labels }) => {
             let body = ApproveRegistrationRequest { labels: labels.into_iter().map(JsonObject).collect() };
             decide(operator, selector, |path| ApiCall::with_body(&APPROVE, path, &body)).await
         }
-        RegistrationCommand::Refuse(RejectRegistrationArgs { which: selector, reason, silent }) => {
+        RegistrationCommand::Reject(RejectRegistrationArgs { which: selector, reason, silent }) => {
             let body = RejectRegistrationRequest { reason, silent };
             decide(operator, selector, |path| ApiCall::with_body(&REJECT, path, &body)).await
         }
         RegistrationCommand::Resend(ResendRegistrationArgs { registration, email }) => {
-            operator.call_and_show(ApiCall::with_body(&RESEND, &registration.path_params(), &ResendRegistrationRequest { email }), render_registration).await
+            operator
+                .call_and_show(
+                    ApiCall::with_body(&RESEND, &registration.path_params(), &ResendRegistrationRequest { email }),
+                    render_registration,
+                )
+                .await
         }
         RegistrationCommand::Offer(OfferAccountArgs { registration, user }) => {
-            operator.call_and_show(ApiCall::with_body(&OFFER, &registration.path_params(), &OfferAccountRequest { user }), render_registration).await
+            operator
+                .call_and_show(
+                    ApiCall::with_body(&OFFER, &registration.path_params(), &OfferAccountRequest { user }),
+                    render_registration,
+                )
+                .await
         }
     }
 }

@@ -8,9 +8,9 @@ use woad_admin_api::csv;
 use super::OperatorContext;
 use crate::admin::ApiCall;
 use crate::error::CliError;
-use crate::timestamp::{EpochMillis, parse_until};
 use crate::output::{print_note, write_stdout};
-use crate::table::{render_columns, array_field, sanitise_text};
+use crate::table::{array_field, render_columns, sanitise_text};
+use crate::timestamp::{EpochMillis, parse_until};
 
 #[derive(Args, Clone, Copy, Default)]
 pub(crate) struct ReportFormatArgs {
@@ -39,6 +39,20 @@ struct AccessSubjectArgs {
     scope: Option<String>,
 }
 
+/// Returns the table heading for a column of a report. JSON and CSV output keep the column's name.
+fn column_heading(name: &str) -> String {
+    let label = match name {
+        "person" => "user",
+        "people" => "users",
+        "why" => "reason",
+        "answer" => "response",
+        "ends" => "expires",
+        "identity_manager" => "identity source",
+        other => other,
+    };
+    label.to_uppercase().replace('_', " ")
+}
+
 #[derive(Args)]
 pub(crate) struct AccessReportArgs {
     /// Realm ID.
@@ -46,7 +60,7 @@ pub(crate) struct AccessReportArgs {
     #[command(flatten)]
     about: AccessSubjectArgs,
     /// Show groups and application roles as they were at this time, or at the end of this date.
-    #[arg(long, value_name = "MOMENT", value_parser = parse_until)]
+    #[arg(long, value_name = "TIME", value_parser = parse_until)]
     at: Option<EpochMillis>,
     #[command(flatten)]
     form: ReportFormatArgs,
@@ -104,21 +118,29 @@ pub(super) async fn fetch_all_pages(operator: &OperatorContext, call: impl Fn() 
 }
 
 /// Prints a report. An incomplete report exits with code 1, so that no script mistakes it for a complete one.
-pub(super) async fn show(operator: &OperatorContext, report_format: ReportFormatArgs, call: impl Fn() -> ApiCall) -> Result<(), CliError> {
+pub(super) async fn show(
+    operator: &OperatorContext,
+    report_format: ReportFormatArgs,
+    call: impl Fn() -> ApiCall,
+) -> Result<(), CliError> {
     let report = fetch_all_pages(operator, call).await?;
     let names: Vec<String> = array_field(&report, "columns").iter().map(csv::value_to_text).collect();
-    let cells =
-        |row: &Value| names.iter().map(|name| row.get(name).map(csv::value_to_text).unwrap_or_default()).collect::<Vec<_>>();
+    let cells = |row: &Value| {
+        names.iter().map(|name| row.get(name).map(csv::value_to_text).unwrap_or_default()).collect::<Vec<_>>()
+    };
     let rows = array_field(&report, "rows");
     if report_format.csv {
         write_stdout(
-            &std::iter::once(csv::format_header(&names)).chain(rows.iter().map(|row| csv::format_row(cells(row)))).collect::<String>(),
+            &std::iter::once(csv::format_header(&names))
+                .chain(rows.iter().map(|row| csv::format_row(cells(row))))
+                .collect::<String>(),
         )?;
     } else {
         operator.output.print(&report, |_| {
-            let headings: Vec<String> = names.iter().map(|name| name.to_uppercase().replace('_', " ")).collect();
+            let headings: Vec<String> = names.iter().map(|name| column_heading(name)).collect();
             let format_cell = |text: String| if text.is_empty() { "-".to_owned() } else { sanitise_text(&text) };
-            let rows: Vec<Vec<String>> = rows.iter().map(|row| cells(row).into_iter().map(format_cell).collect()).collect();
+            let rows: Vec<Vec<String>> =
+                rows.iter().map(|row| cells(row).into_iter().map(format_cell).collect()).collect();
             render_columns(&headings.iter().map(String::as_str).collect::<Vec<_>>(), &rows)
         })?;
     }

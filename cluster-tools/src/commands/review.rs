@@ -3,8 +3,8 @@
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::authorization::{
-    DECIDE_REVIEW, APPROVE_REVIEW, CANCEL_REVIEW, CREATE_REVIEW, EXTEND_REVIEW, ExtendReviewRequest, REPORT, REVIEWS,
-    DecideReviewRequest,
+    APPROVE_REVIEW, CANCEL_REVIEW, CREATE_REVIEW, DECIDE_REVIEW, DecideReviewRequest, EXTEND_REVIEW,
+    ExtendReviewRequest, REPORT, REVIEWS,
 };
 
 use super::OperatorContext;
@@ -13,8 +13,8 @@ use super::role::RoleHolderArgs;
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
+use crate::table::{array_field, extract_rows, format_cell, render_columns};
 use crate::timestamp::{EpochMillis, parse_end};
-use crate::table::{format_cell, render_columns, array_field, extract_rows};
 
 #[derive(Subcommand)]
 pub(crate) enum ReviewCommand {
@@ -27,7 +27,8 @@ pub(crate) enum ReviewCommand {
     /// Confirm an access.
     Keep(ReviewDecisionArgs),
     /// Revoke an access immediately.
-    Withdraw(ReviewDecisionArgs),
+    #[command(alias = "withdraw")]
+    Revoke(ReviewDecisionArgs),
     /// Extend the deadline of an access review. A held review accepts decisions again.
     Extend(ExtendReviewArgs),
     /// Close an access review without revoking the unanswered entries.
@@ -56,12 +57,12 @@ pub(crate) struct CreateReviewArgs {
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
     /// Deadline for decisions; a date includes that whole day.
-    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    #[arg(long, value_name = "TIME", value_parser = parse_end)]
     ends: EpochMillis,
     /// Revoke the entries that are not confirmed by the deadline. If these are more than 5 % and more than ten, the
     /// review is held for approval.
-    #[arg(long)]
-    withdraw_unanswered: bool,
+    #[arg(long, alias = "withdraw-unanswered")]
+    revoke_unanswered: bool,
 }
 
 #[derive(Args)]
@@ -96,7 +97,7 @@ pub(crate) struct ExtendReviewArgs {
     #[command(flatten)]
     campaign: ReviewArgs,
     /// New deadline; a date includes that whole day.
-    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    #[arg(long, value_name = "TIME", value_parser = parse_end)]
     ends: EpochMillis,
 }
 
@@ -114,7 +115,9 @@ impl ConfirmReviewArgs {
         let ReviewArgs { realm, id } = &self.campaign;
         let is_target = |review: &Value| review.get("id").and_then(Value::as_u64) == Some(*id);
         let (lookup, label) = (ApiCall::new(&REVIEWS, &[realm]), format!("access review {id}"));
-        operator.confirm_listed(&self.confirmation, (lookup, "reviews"), is_target, (&label, "review list"), question).await
+        operator
+            .confirm_listed(&self.confirmation, (lookup, "reviews"), is_target, (&label, "review list"), question)
+            .await
     }
 }
 
@@ -123,7 +126,11 @@ fn held_reviews(response: &Value) -> impl Iterator<Item = &Value> {
 }
 
 fn format_held_counts(review: &Value) -> String {
-    format!("unanswered entries: {}, users affected: {}", format_cell(review, "held"), format_cell(review, "held_users"))
+    format!(
+        "unanswered entries: {}, users affected: {}",
+        format_cell(review, "held"),
+        format_cell(review, "held_users")
+    )
 }
 
 /// Renders a line for each held access review, with the commands that resolve it.
@@ -142,14 +149,19 @@ async fn record_decision(
 ) -> Result<(), CliError> {
     let body = DecideReviewRequest { user: holder.user, group: holder.group, role, keep };
     let message = if keep { "the access is confirmed" } else { "the access is revoked" };
-    operator.call_and_report(ApiCall::with_body(&DECIDE_REVIEW, &[&campaign.realm, &campaign.id.to_string()], &body), message.to_owned()).await
+    operator
+        .call_and_report(
+            ApiCall::with_body(&DECIDE_REVIEW, &[&campaign.realm, &campaign.id.to_string()], &body),
+            message.to_owned(),
+        )
+        .await
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> Result<(), CliError> {
     match command {
-        ReviewCommand::Create(CreateReviewArgs { realm, name, application, group, ends, withdraw_unanswered }) => {
+        ReviewCommand::Create(CreateReviewArgs { realm, name, application, group, ends, revoke_unanswered }) => {
             let body = json!({
-                "name": name, "application": application, "group": group, "ends_ms": ends.0, "withdraw_unanswered": withdraw_unanswered,
+                "name": name, "application": application, "group": group, "ends_ms": ends.0, "withdraw_unanswered": revoke_unanswered,
             });
             operator
                 .call_and_show(ApiCall::with_body(&CREATE_REVIEW, &[&realm], &body), |response| {
@@ -164,26 +176,37 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> R
                     "reviews",
                     &["id", "state", "application", "group", "ends_ms", "withdraw_unanswered", "name"],
                 );
-                render_columns(&["ID", "STATE", "APPLICATION", "GROUP", "ENDS", "REVOKES UNANSWERED", "NAME"], &rows)
-                    + &render_held_notes(response)
+                render_columns(
+                    &["ID", "STATE", "APPLICATION", "GROUP", "DEADLINE", "REVOKES UNANSWERED", "NAME"],
+                    &rows,
+                ) + &render_held_notes(response)
             };
             operator.call_and_show(ApiCall::new(&REVIEWS, &[&realm]), table).await
         }
         ReviewCommand::Show(ShowReviewArgs { campaign: ReviewArgs { realm, id }, form: report_format }) => {
-            report::show(operator, report_format, || ApiCall::new(&REPORT, &[&realm, "review"]).query("review", &id.to_string()))
-                .await
+            report::show(operator, report_format, || {
+                ApiCall::new(&REPORT, &[&realm, "review"]).query("review", &id.to_string())
+            })
+            .await
         }
         ReviewCommand::Keep(args) => record_decision(operator, args, true).await,
-        ReviewCommand::Withdraw(args) => record_decision(operator, args, false).await,
+        ReviewCommand::Revoke(args) => record_decision(operator, args, false).await,
         ReviewCommand::Extend(ExtendReviewArgs { campaign: ReviewArgs { realm, id }, ends }) => {
-            let call = ApiCall::with_body(&EXTEND_REVIEW, &[&realm, &id.to_string()], &ExtendReviewRequest { ends_ms: ends.0 });
+            let call = ApiCall::with_body(
+                &EXTEND_REVIEW,
+                &[&realm, &id.to_string()],
+                &ExtendReviewRequest { ends_ms: ends.0 },
+            );
             operator.call_and_report(call, format!("access review {id} is extended")).await
         }
         ReviewCommand::Cancel(args) => {
             let ReviewArgs { realm, id } = &args.campaign;
             args.confirm(operator, &format!("Cancel access review {id}? It cannot be reopened.")).await?;
             operator
-                .call_and_report(ApiCall::new(&CANCEL_REVIEW, &[realm, &id.to_string()]), format!("access review {id} is cancelled"))
+                .call_and_report(
+                    ApiCall::new(&CANCEL_REVIEW, &[realm, &id.to_string()]),
+                    format!("access review {id} is cancelled"),
+                )
                 .await
         }
         ReviewCommand::Approve(args) => {
@@ -191,8 +214,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> R
             let response = operator.call(ApiCall::new(&REVIEWS, &[realm])).await?;
             let review = held_reviews(&response).find(|review| format_cell(review, "id") == id.to_string());
             let counts = review.map(|review| format!(" ({})", format_held_counts(review))).unwrap_or_default();
-            args.confirm(operator, &format!("Revoke every unanswered entry of access review {id}{counts}?"))
-                .await?;
+            args.confirm(operator, &format!("Revoke every unanswered entry of access review {id}{counts}?")).await?;
             let message = format!("access review {id} is revoking its unanswered entries");
             operator.call_and_report(ApiCall::new(&APPROVE_REVIEW, &[realm, &id.to_string()]), message).await
         }

@@ -2,13 +2,13 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::role::{GRANT, GrantRoleRequest, LIST, RoleName, REVOKE};
+use woad_admin_api::role::{GRANT, GrantRoleRequest, LIST, REVOKE, RoleName};
 
 use super::OperatorContext;
 use crate::admin::ApiCall;
 use crate::error::CliError;
+use crate::table::{array_field, format_cell, render_columns};
 use crate::timestamp::{EpochMillis, parse_end};
-use crate::table::{format_cell, render_columns, array_field};
 
 #[derive(Subcommand)]
 pub(crate) enum RoleCommand {
@@ -17,7 +17,8 @@ pub(crate) enum RoleCommand {
     /// List the role assignments of a realm, a user or a group.
     List(ListRolesArgs),
     /// Revoke a role from a user or a group. Takes effect immediately on all nodes.
-    Withdraw(RoleAssignmentArgs),
+    #[command(alias = "withdraw")]
+    Revoke(RoleAssignmentArgs),
 }
 
 /// The user or group that holds a role.
@@ -51,7 +52,7 @@ pub(crate) struct GrantRoleArgs {
     #[command(flatten)]
     role: RoleAssignmentArgs,
     /// End time of the assignment; a date includes that whole day. Default: never.
-    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    #[arg(long, value_name = "TIME", value_parser = parse_end)]
     ends: Option<EpochMillis>,
 }
 
@@ -68,9 +69,10 @@ pub(crate) struct ListRolesArgs {
 }
 
 fn render_assignments(response: &Value) -> String {
-    let row = |role: &Value| ["role", "of_name", "user_name", "group_name", "ends_ms"].map(|name| format_cell(role, name));
+    let row =
+        |role: &Value| ["role", "of_name", "user_name", "group_name", "ends_ms"].map(|name| format_cell(role, name));
     let rows: Vec<_> = array_field(response, "roles").iter().map(|role| row(role).to_vec()).collect();
-    render_columns(&["ROLE", "OF", "USER", "GROUP", "ENDS"], &rows)
+    render_columns(&["ROLE", "OF", "USER", "GROUP", "EXPIRES"], &rows)
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: RoleCommand) -> Result<(), CliError> {
@@ -83,16 +85,22 @@ pub(crate) async fn run(operator: &OperatorContext, command: RoleCommand) -> Res
         }
         RoleCommand::List(ListRolesArgs { realm, user, group }) => {
             let parameters = [("user", user), ("group", group)];
-            operator.call_and_show(add_query_parameters(ApiCall::new(&LIST, &[&realm]), &parameters), render_assignments).await
+            operator
+                .call_and_show(add_query_parameters(ApiCall::new(&LIST, &[&realm]), &parameters), render_assignments)
+                .await
         }
-        RoleCommand::Withdraw(RoleAssignmentArgs { realm, role, holder: RoleHolderArgs { user, group }, of }) => {
+        RoleCommand::Revoke(RoleAssignmentArgs { realm, role, holder: RoleHolderArgs { user, group }, of }) => {
             let role = role.name();
             let holder_name = user.as_ref().or(group.as_ref()).cloned().unwrap_or_default();
             let parameters = [("role", Some(role.clone())), ("of", of), ("user", user), ("group", group)];
             operator.call(add_query_parameters(ApiCall::new(&REVOKE, &[&realm]), &parameters)).await?;
             let revoked = json!({ "withdrawn": role, "from": holder_name });
             operator.output.print(&revoked, |revoked| {
-                format!("{} no longer has the role {}\n", format_cell(revoked, "from"), format_cell(revoked, "withdrawn"))
+                format!(
+                    "{} no longer has the role {}\n",
+                    format_cell(revoked, "from"),
+                    format_cell(revoked, "withdrawn")
+                )
             })
         }
     }

@@ -4,12 +4,12 @@ use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::scope::{CREATE, DELETE, LIST, REPLACE, RealmScope};
 
-use super::OperatorContext;
 use super::idempotency::IdempotencyArgs;
+use super::{OperatorContext, not_found_error};
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::table::{format_cell, render_columns, render_key_values, array_field, extract_rows};
+use crate::table::{array_field, extract_rows, format_cell, render_columns, render_key_values};
 
 #[derive(Subcommand)]
 pub(crate) enum ScopeCommand {
@@ -17,6 +17,8 @@ pub(crate) enum ScopeCommand {
     Create(CreateScopeArgs),
     /// List the custom scopes of a realm.
     List(ListScopesArgs),
+    /// Show a custom scope.
+    Show(ShowScopeArgs),
     /// Update the given fields of a scope.
     Update(UpdateScopeArgs),
     /// Delete a scope. Clients that have it keep it.
@@ -49,6 +51,14 @@ pub(crate) struct CreateScopeArgs {
 pub(crate) struct ListScopesArgs {
     /// Realm ID.
     realm: String,
+}
+
+#[derive(Args)]
+pub(crate) struct ShowScopeArgs {
+    /// Realm ID.
+    realm: String,
+    /// Scope, by ID or name.
+    scope: String,
 }
 
 #[derive(Args)]
@@ -104,10 +114,18 @@ pub(crate) async fn run(operator: &OperatorContext, command: ScopeCommand) -> Re
         }
         ScopeCommand::List(ListScopesArgs { realm }) => {
             let table = |response: &Value| {
-                let rows = extract_rows(response, "scopes", &["id", "scope", "restricted", "default", "path", "description"]);
+                let rows =
+                    extract_rows(response, "scopes", &["id", "scope", "restricted", "default", "path", "description"]);
                 render_columns(&["ID", "SCOPE", "RESTRICTED", "DEFAULT", "WITH PATHS", "DESCRIPTION"], &rows)
             };
             operator.call_and_show(ApiCall::new(&LIST, &[&realm]), table).await
+        }
+        ScopeCommand::Show(ShowScopeArgs { realm, scope }) => {
+            let response = operator.call(ApiCall::new(&LIST, &[&realm])).await?;
+            let find_by =
+                |field| array_field(&response, "scopes").iter().find(|entry| format_cell(entry, field) == scope);
+            let missing = || not_found_error(&format!("custom scope {scope} in realm {realm}"), "scope list");
+            operator.output.print(find_by("id").or_else(|| find_by("scope")).ok_or_else(missing)?, render_scope)
         }
         ScopeCommand::Update(args) => update(operator, args).await,
         ScopeCommand::Delete(DeleteScopeArgs { realm, id, confirmation }) => {
@@ -125,7 +143,8 @@ async fn update(operator: &OperatorContext, args: UpdateScopeArgs) -> Result<(),
     let UpdateScopeArgs { realm, id, description, restricted, default, path } = args;
     let items = operator.call(ApiCall::new(&LIST, &[&realm])).await?;
     let id = id.to_string();
-    let current = array_field(&items, "scopes").iter().find(|scope| format_cell(scope, "id") == id).cloned().unwrap_or_default();
+    let current =
+        array_field(&items, "scopes").iter().find(|scope| format_cell(scope, "id") == id).cloned().unwrap_or_default();
     let flag = |name: &str| current.get(name).and_then(Value::as_bool).unwrap_or_default();
     let text = |name: &str| current.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
     let body = RealmScope {

@@ -40,8 +40,7 @@ impl SearchArgs {
     /// Filters the entries by the fields in `keys`, sorts them by the first of those, and returns the requested
     /// page.
     pub(super) fn apply(&self, mut entries: Vec<Value>, keys: &[&str]) -> SearchResults {
-        let text =
-            |entry: &Value, key: &str| entry.get(key).and_then(Value::as_str).unwrap_or_default().to_lowercase();
+        let text = |entry: &Value, key: &str| entry.get(key).and_then(Value::as_str).unwrap_or_default().to_lowercase();
         let sort_key = |entry: &Value| keys.first().map(|key| text(entry, key));
         let search = self.search.as_deref().unwrap_or_default().to_lowercase();
         for word in search.split_whitespace() {

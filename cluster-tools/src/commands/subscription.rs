@@ -1,33 +1,44 @@
-//! `woadctl receiver`: manages event subscriptions.
+//! `woadctl subscription`: manages event subscriptions.
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Serialize;
 use serde_json::{Value, json};
-use woad_admin_api::authorization::{DELETE_SUBSCRIPTION, SUBSCRIPTIONS, REPORT, SET_SUBSCRIPTION, DISABLE_SUBSCRIPTION, ENABLE_SUBSCRIPTION};
+use woad_admin_api::authorization::{
+    DELETE_SUBSCRIPTION, DISABLE_SUBSCRIPTION, ENABLE_SUBSCRIPTION, REPORT, SET_SUBSCRIPTION, SUBSCRIPTIONS,
+};
 
-use super::OperatorContext;
 use super::report::{self, ReportFormatArgs};
+use super::{OperatorContext, already_exists_error, empty_update_error, not_found_error, updated_list, updated_text};
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::input;
-use crate::table::{render_columns, extract_rows};
+use crate::table::{extract_rows, format_cell, render_columns, render_key_values};
 
 #[derive(Subcommand)]
 pub(crate) enum SubscriptionCommand {
-    /// Create a subscription, which receives events from now on, or replace its settings. The secret is kept unless
-    /// another is given.
-    Set(SetSubscriptionArgs),
+    /// Create a subscription, which receives events from now on.
+    Create(CreateSubscriptionArgs),
+    /// Create a subscription, or replace all its settings except the secret. Superseded by `create` and `update`.
+    #[command(hide = true)]
+    Set(CreateSubscriptionArgs),
     /// List the subscriptions, with the position of each and its last response if delivery is failing.
     List(ListSubscriptionsArgs),
+    /// Show the settings and the delivery status of a subscription. Its secret is never shown.
+    Show(SubscriptionArgs),
+    /// Update the given settings of a subscription. Its type, and the URL of a SCIM target, cannot be changed.
+    Update(UpdateSubscriptionArgs),
     /// Resume delivery immediately, from where it stopped or from another position.
-    On(EnableSubscriptionArgs),
+    #[command(alias = "on")]
+    Enable(EnableSubscriptionArgs),
     /// Pause delivery. Events that occur meanwhile are sent when it is resumed.
-    Off(SubscriptionArgs),
+    #[command(alias = "off")]
+    Disable(SubscriptionArgs),
     /// List the users that a SCIM target has rejected, with its responses.
-    Refused(SubscriptionArgs),
+    #[command(alias = "refused")]
+    Rejections(SubscriptionArgs),
     /// Delete a subscription. A SCIM target keeps the users that it has.
     Delete(DeleteSubscriptionArgs),
 }
@@ -58,9 +69,9 @@ pub(crate) struct SubscriptionArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct SetSubscriptionArgs {
+pub(crate) struct CreateSubscriptionArgs {
     #[command(flatten)]
-    receiver: SubscriptionArgs,
+    subscription: SubscriptionArgs,
     /// Type of subscription.
     #[arg(long, value_enum, default_value_t = SubscriptionKind::Webhook)]
     kind: SubscriptionKind,
@@ -77,6 +88,12 @@ pub(crate) struct SetSubscriptionArgs {
     /// For a SCIM target: send the members of this group; can be repeated.
     #[arg(long = "group", value_name = "GROUP")]
     groups: Vec<String>,
+    #[command(flatten)]
+    secret: SecretArgs,
+}
+
+#[derive(Args)]
+struct SecretArgs {
     /// File with a webhook's signing key (whsec_…), or with the bearer token for the other types; - for standard input.
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
@@ -86,9 +103,32 @@ pub(crate) struct SetSubscriptionArgs {
 }
 
 #[derive(Args)]
+pub(crate) struct UpdateSubscriptionArgs {
+    #[command(flatten)]
+    subscription: SubscriptionArgs,
+    /// HTTPS URL to deliver to.
+    #[arg(long, value_name = "URL")]
+    to: Option<String>,
+    /// For a webhook: an event name, or a prefix that ends with a dot; can be repeated. Replaces the current list; an
+    /// empty value selects all events.
+    #[arg(long = "event", value_name = "EVENT")]
+    events: Vec<String>,
+    /// For Shared Signals: the client that they are addressed to. For a SCIM target: send all users with a role in this
+    /// client; an empty value removes it.
+    #[arg(long, value_name = "CLIENT")]
+    application: Option<String>,
+    /// For a SCIM target: send the members of this group; can be repeated. Replaces the current list; an empty value
+    /// clears it.
+    #[arg(long = "group", value_name = "GROUP")]
+    groups: Vec<String>,
+    #[command(flatten)]
+    secret: SecretArgs,
+}
+
+#[derive(Args)]
 pub(crate) struct EnableSubscriptionArgs {
     #[command(flatten)]
-    receiver: SubscriptionArgs,
+    subscription: SubscriptionArgs,
     /// Resume with the event after this position, to replay or skip events. Positions are the numbers in woadctl audit
     /// list.
     #[arg(long, value_name = "POSITION")]
@@ -101,33 +141,93 @@ pub(crate) struct EnableSubscriptionArgs {
 #[derive(Args)]
 pub(crate) struct DeleteSubscriptionArgs {
     #[command(flatten)]
-    receiver: SubscriptionArgs,
+    subscription: SubscriptionArgs,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
 }
 
+const FIELDS: [(&str, &str); 14] = [
+    ("id", "id"),
+    ("kind", "kind"),
+    ("URL", "url"),
+    ("events", "events"),
+    ("client", "application"),
+    ("groups", "groups"),
+    ("state", "state"),
+    ("position", "position"),
+    ("events behind", "behind"),
+    ("deliveries", "delivered"),
+    ("last delivery", "delivered_ms"),
+    ("last error", "answer"),
+    ("next attempt", "next_ms"),
+    ("last full sync", "reconciled_ms"),
+];
+
+impl SubscriptionArgs {
+    fn label(&self) -> String {
+        format!("subscription {} in realm {}", self.id, self.realm)
+    }
+
+    async fn find(&self, operator: &OperatorContext) -> Result<Option<Value>, CliError> {
+        let list = (ApiCall::new(&SUBSCRIPTIONS, &[&self.realm]), "receivers");
+        operator.find_listed(list, |entry| format_cell(entry, "id") == self.id).await
+    }
+
+    async fn fetch(&self, operator: &OperatorContext) -> Result<Value, CliError> {
+        self.find(operator).await?.ok_or_else(|| not_found_error(&self.label(), "subscription list"))
+    }
+
+    /// Stores all the settings. The node keeps its secret unless `secret` specifies a new one.
+    async fn save(&self, operator: &OperatorContext, mut body: Value, secret: &SecretArgs) -> Result<(), CliError> {
+        let Self { realm, id } = self;
+        let text = secret.secret_file.as_deref().map(input::read_text).transpose()?;
+        if let Some(fields) = body.as_object_mut() {
+            fields.insert("secret".to_owned(), json!(text.as_deref()));
+            fields.insert("new_key".to_owned(), secret.new_key.into());
+        }
+        let render = |response: &Value| match response.get("key").and_then(Value::as_str) {
+            Some(key) => format!("subscription {id} saved. Its key is shown only once:\n{key}\n"),
+            None => format!("subscription {id} saved\n"),
+        };
+        operator.call_and_show(ApiCall::with_body(&SET_SUBSCRIPTION, &[realm, id], &body), render).await
+    }
+}
+
+async fn create_or_replace(operator: &OperatorContext, args: CreateSubscriptionArgs) -> Result<(), CliError> {
+    let CreateSubscriptionArgs { subscription, kind, to, events, application, groups, secret } = args;
+    let body = json!({ "kind": kind, "url": to, "events": events, "application": application, "groups": groups });
+    subscription.save(operator, body, &secret).await
+}
+
+async fn update(operator: &OperatorContext, args: UpdateSubscriptionArgs) -> Result<(), CliError> {
+    let UpdateSubscriptionArgs { subscription, to, events, application, groups, secret } = args;
+    let changes_secret = secret.secret_file.is_some() || secret.new_key;
+    if to.is_none() && events.is_empty() && application.is_none() && groups.is_empty() && !changes_secret {
+        return Err(empty_update_error("subscription update"));
+    }
+    let current = subscription.fetch(operator).await?;
+    let body = json!({
+        "kind": current.get("kind"),
+        "url": to.as_deref().or_else(|| current.get("url")?.as_str()),
+        "events": updated_list(&events, &current, "events"),
+        "application": updated_text(application.as_deref(), &current, "application"),
+        "groups": updated_list(&groups, &current, "groups"),
+    });
+    subscription.save(operator, body, &secret).await
+}
+
 pub(crate) async fn run(operator: &OperatorContext, command: SubscriptionCommand) -> Result<(), CliError> {
     match command {
-        SubscriptionCommand::Set(SetSubscriptionArgs {
-            receiver: SubscriptionArgs { realm, id },
-            kind,
-            to,
-            events,
-            application,
-            groups,
-            secret_file,
-            new_key,
-        }) => {
-            let secret = secret_file.as_deref().map(input::read_text).transpose()?;
-            let body = json!({
-                "kind": kind, "url": to, "events": events, "application": application, "groups": groups, "secret": secret.as_deref(),
-                "new_key": new_key,
-            });
-            let render = |response: &Value| match response.get("key").and_then(Value::as_str) {
-                Some(key) => format!("subscription {id} saved. Its key is shown only once:\n{key}\n"),
-                None => format!("subscription {id} saved\n"),
-            };
-            operator.call_and_show(ApiCall::with_body(&SET_SUBSCRIPTION, &[&realm, &id], &body), render).await
+        SubscriptionCommand::Create(args) => {
+            if args.subscription.find(operator).await?.is_some() {
+                return Err(already_exists_error(&args.subscription.label(), "subscription"));
+            }
+            create_or_replace(operator, args).await
+        }
+        SubscriptionCommand::Set(args) => create_or_replace(operator, args).await,
+        SubscriptionCommand::Update(args) => update(operator, args).await,
+        SubscriptionCommand::Show(args) => {
+            operator.output.print(&args.fetch(operator).await?, |entry| render_key_values(entry, &FIELDS))
         }
         SubscriptionCommand::List(ListSubscriptionsArgs { realm }) => {
             let table = |response: &_| {
@@ -136,27 +236,43 @@ pub(crate) async fn run(operator: &OperatorContext, command: SubscriptionCommand
                     "receivers",
                     &["id", "kind", "state", "position", "behind", "delivered_ms", "url", "answer"],
                 );
-                render_columns(&["ID", "KIND", "STATE", "POSITION", "BEHIND", "DELIVERED", "TO", "ANSWER"], &rows)
+                render_columns(&["ID", "KIND", "STATE", "POSITION", "BEHIND", "DELIVERED", "URL", "LAST ERROR"], &rows)
             };
             operator.call_and_show(ApiCall::new(&SUBSCRIPTIONS, &[&realm]), table).await
         }
-        SubscriptionCommand::On(EnableSubscriptionArgs { receiver: SubscriptionArgs { realm, id }, after, reconcile }) => {
-            let call = ApiCall::with_body(&ENABLE_SUBSCRIPTION, &[&realm, &id], &json!({ "after": after, "reconcile": reconcile }));
+        SubscriptionCommand::Enable(EnableSubscriptionArgs {
+            subscription: SubscriptionArgs { realm, id },
+            after,
+            reconcile,
+        }) => {
+            let call = ApiCall::with_body(
+                &ENABLE_SUBSCRIPTION,
+                &[&realm, &id],
+                &json!({ "after": after, "reconcile": reconcile }),
+            );
             operator.call_and_report(call, format!("subscription {id} is enabled")).await
         }
-        SubscriptionCommand::Off(SubscriptionArgs { realm, id }) => {
-            operator.call_and_report(ApiCall::new(&DISABLE_SUBSCRIPTION, &[&realm, &id]), format!("subscription {id} is disabled")).await
+        SubscriptionCommand::Disable(SubscriptionArgs { realm, id }) => {
+            operator
+                .call_and_report(
+                    ApiCall::new(&DISABLE_SUBSCRIPTION, &[&realm, &id]),
+                    format!("subscription {id} is disabled"),
+                )
+                .await
         }
-        SubscriptionCommand::Refused(SubscriptionArgs { realm, id }) => {
+        SubscriptionCommand::Rejections(SubscriptionArgs { realm, id }) => {
             report::show(operator, ReportFormatArgs::default(), || {
                 ApiCall::new(&REPORT, &[&realm, "refused-people"]).query("receiver", &id)
             })
             .await
         }
-        SubscriptionCommand::Delete(DeleteSubscriptionArgs { receiver: SubscriptionArgs { realm, id }, confirmation }) => {
+        SubscriptionCommand::Delete(DeleteSubscriptionArgs {
+            subscription: SubscriptionArgs { realm, id },
+            confirmation,
+        }) => {
             confirmation
                 .confirm(&format!("Delete subscription {id} of realm {realm}? Undelivered events will not be sent."))?;
-            operator.delete(ApiCall::new(&DELETE_SUBSCRIPTION, &[&realm, &id]), "receiver", id).await
+            operator.delete(ApiCall::new(&DELETE_SUBSCRIPTION, &[&realm, &id]), "subscription", id).await
         }
     }
 }

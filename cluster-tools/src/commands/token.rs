@@ -30,12 +30,12 @@ pub(crate) enum CreateTokenCommand {
 #[derive(Args)]
 pub(crate) struct CreateJoinTokenArgs {
     /// Token lifetime, such as 30m or 2h; at most 7d.
-    #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_duration_up_to_week)]
+    #[arg(long, value_name = "DURATION", default_value = "1h", value_parser = parse_duration_up_to_week)]
     ttl: Duration,
     /// Join the node as a read replica. Read replicas hold all data and serve every request, but never vote, however
     /// many there are.
-    #[arg(long)]
-    reader: bool,
+    #[arg(long, alias = "reader")]
+    read_replica: bool,
 }
 
 pub(super) fn parse_duration_up_to_week(text: &str) -> Result<Duration, String> {
@@ -58,24 +58,32 @@ pub(crate) fn parse_whole_seconds(text: &str) -> Result<Duration, String> {
     Ok(time)
 }
 
-pub(crate) async fn run(operator: &OperatorContext, TokenCommand::Create(CreateTokenCommand::Join(args)): TokenCommand) -> Result<(), CliError> {
+pub(crate) async fn run(
+    operator: &OperatorContext,
+    TokenCommand::Create(CreateTokenCommand::Join(args)): TokenCommand,
+) -> Result<(), CliError> {
     let body = CreateJoinTokenRequest {
         valid_seconds: Some(args.ttl.as_secs()),
         // Omitted unless set, because older versions do not know the field.
-        reader: args.reader.then_some(true),
+        reader: args.read_replica.then_some(true),
         replaces: None,
     };
     let call = ApiCall::with_body(&CREATE_JOIN_TOKEN, &[], &body);
     let response = operator.call(call).await?;
     operator.output.print(&response, |response| format!("{}\n", format_cell(response, "token")))?;
-    print_note(&format!("valid for one node until {}; give it only to that node", format_cell(&response, "expires_ms")));
-    if !args.reader
+    print_note(&format!(
+        "valid for one node until {}; give it only to that node",
+        format_cell(&response, "expires_ms")
+    ));
+    if !args.read_replica
         && let Ok(status) = operator.call(ApiCall::new(&STATUS, &[])).await
         && !cluster::count_voters(&status).is_multiple_of(2)
         && cluster::count_voters(&status) > 1
     {
-        print_note("the cluster will have an even number of voters, which tolerates no more failures than one voter \
-            fewer: add two nodes");
+        print_note(
+            "the cluster will have an even number of voters, which tolerates no more failures than one voter \
+            fewer: add two nodes",
+        );
     }
     Ok(())
 }

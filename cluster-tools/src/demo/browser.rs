@@ -5,9 +5,9 @@ use reqwest::{Method, StatusCode, Url};
 
 use super::error::DemoError;
 use super::html::find_post_form;
+use super::node::DemoNode;
 use super::oauth::format_error_chain;
 use super::users::DemoUser;
-use super::node::DemoNode;
 
 /// Maximum number of redirects and forms in one sign-in. A normal sign-in takes six.
 const MAX_STEPS: usize = 15;
@@ -44,15 +44,20 @@ impl<'a> Browser<'a> {
             self.visited.push(format!("{} {}", if form.is_some() { "POST" } else { "GET" }, url.path()));
             let (status, location, page) = self.send(&url, form.take()).await?;
             if let Some(location) = location.filter(|_| status.is_redirection()) {
-                url = url.join(&location).map_err(|_| self.unexpected_response("the redirect target is not a valid URL"))?;
+                url = url
+                    .join(&location)
+                    .map_err(|_| self.unexpected_response("the redirect target is not a valid URL"))?;
                 if url.as_str().starts_with(target_prefix) {
                     return Ok(url);
                 }
                 continue;
             }
             let parsed_form = find_post_form(&page).filter(|_| status == StatusCode::OK);
-            let parsed_form = parsed_form.ok_or_else(|| self.unexpected_response(format!("{status} at {} without a form", url.path())))?;
-            url = url.join(&parsed_form.action).map_err(|_| self.unexpected_response("the form action is not a valid URL"))?;
+            let parsed_form = parsed_form
+                .ok_or_else(|| self.unexpected_response(format!("{status} at {} without a form", url.path())))?;
+            url = url
+                .join(&parsed_form.action)
+                .map_err(|_| self.unexpected_response("the form action is not a valid URL"))?;
             form = Some(self.fill_form(parsed_form.fields));
         }
         Err(self.unexpected_response(format!("not finished after {MAX_STEPS} pages: {}", self.visited.join(", "))))
@@ -62,7 +67,11 @@ impl<'a> Browser<'a> {
     pub(super) async fn open(&mut self, url: &Url) -> Result<(), DemoError> {
         self.visited.push(format!("GET {}", url.path()));
         let (status, ..) = self.send(url, None).await?;
-        if status == StatusCode::OK { Ok(()) } else { Err(self.unexpected_response(format!("{status} at {}", url.path()))) }
+        if status == StatusCode::OK {
+            Ok(())
+        } else {
+            Err(self.unexpected_response(format!("{status} at {}", url.path())))
+        }
     }
 
     fn fill_form(&self, fields: Vec<(String, String)>) -> Vec<(String, String)> {
@@ -82,7 +91,10 @@ impl<'a> Browser<'a> {
     ) -> Result<(StatusCode, Option<String>, String), DemoError> {
         // Another origin must never receive this node's cookies or a user's password.
         if url.origin() != Url::parse(&self.node.url).map_err(|_| self.unexpected_response("invalid URL"))?.origin() {
-            return Err(self.unexpected_response(format!("the page leads to another origin, {}", url.origin().ascii_serialization())));
+            return Err(self.unexpected_response(format!(
+                "the page leads to another origin, {}",
+                url.origin().ascii_serialization()
+            )));
         }
         let method = if form.is_some() { Method::POST } else { Method::GET };
         let mut request = self.node.client.request(method, url.clone());
@@ -93,8 +105,11 @@ impl<'a> Browser<'a> {
         if let Some(form) = &form {
             request = request.form(form);
         }
-        let request_error =
-            |error: &reqwest::Error| DemoError::NoResponse { number: self.node.number, request: REQUEST_LABEL, reason: format_error_chain(error) };
+        let request_error = |error: &reqwest::Error| DemoError::NoResponse {
+            number: self.node.number,
+            request: REQUEST_LABEL,
+            reason: format_error_chain(error),
+        };
         let response = request.send().await.map_err(|error| request_error(&error))?;
         let status = response.status();
         let text = |value: &reqwest::header::HeaderValue| value.to_str().unwrap_or_default().to_owned();

@@ -14,14 +14,14 @@ use woad_admin_api::cluster::STATUS;
 
 use super::DemoArgs;
 use super::certificates::DemoCa;
+use super::cpu_usage::{CpuSnapshot, CpuUsage};
 use super::env_file;
 use super::error::DemoError;
 use super::grid::GridFiles;
-use super::ports::{PortReservation, NodePorts};
+use super::node::{DemoNode, NODE_ADDRESSES};
+use super::ports::{NodePorts, PortReservation};
 use super::processes::{NodeProcesses, read_log_tail};
-use super::cpu_usage::{CpuUsage, CpuSnapshot};
 use super::reporter::Reporter;
-use super::node::{NODE_ADDRESSES, DemoNode};
 use crate::admin::ApiCall;
 use crate::private_file;
 
@@ -143,7 +143,9 @@ impl DemoCluster {
                 let (leader, first, second) = (Arc::clone(leader), Arc::clone(first), Arc::clone(second));
                 Ok(NodeRoles { leader, first_follower: first, second_follower: second })
             }
-            _ => Err(DemoError::CheckFailed(format!("{} of three nodes report that they are the leader", leaders.len()))),
+            _ => {
+                Err(DemoError::CheckFailed(format!("{} of three nodes report that they are the leader", leaders.len())))
+            }
         }
     }
 
@@ -179,7 +181,8 @@ impl DemoCluster {
     /// Waits until a node's operations socket responds.
     pub(super) async fn wait_for_socket(&mut self, node: &DemoNode, limit: Duration) -> Result<(), DemoError> {
         let condition = format!("a response on node {}'s operations socket", node.number);
-        let probe = async || node.try_call_admin(ApiCall::get("/livez")).await.map(drop).map_err(|failure| failure.to_string());
+        let probe =
+            async || node.try_call_admin(ApiCall::get("/livez")).await.map(drop).map_err(|failure| failure.to_string());
         self.wait_until(&condition, limit, probe).await
     }
 

@@ -58,7 +58,9 @@ fn read_process_usage(pid: u32) -> Option<CpuUsage> {
     let mut sum = CpuUsage::default();
     for thread in threads.flatten() {
         // The thread may have exited already.
-        let Some(usage) = fs::read_to_string(thread.path().join("schedstat")).ok().and_then(|text| parse_schedstat(&text)) else {
+        let Some(usage) =
+            fs::read_to_string(thread.path().join("schedstat")).ok().and_then(|text| parse_schedstat(&text))
+        else {
             continue;
         };
         sum.running += usage.running;
@@ -87,7 +89,10 @@ mod tests {
     #[test]
     fn usage_counts_only_running_processes_since_the_snapshot() {
         let snapshot = |all: &[(u32, u64, u64)]| {
-            let usage = |running, waiting| CpuUsage { running: Duration::from_secs(running), waiting: Duration::from_secs(waiting) };
+            let usage = |running, waiting| CpuUsage {
+                running: Duration::from_secs(running),
+                waiting: Duration::from_secs(waiting),
+            };
             CpuSnapshot(all.iter().map(|(pid, running, waiting)| (*pid, usage(*running, *waiting))).collect())
         };
         let since = snapshot(&[(2, 5, 9), (3, 1, 1)]).since(&snapshot(&[(1, 100, 100), (2, 4, 2)]));

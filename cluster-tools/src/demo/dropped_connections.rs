@@ -6,7 +6,7 @@ use futures::StreamExt as _;
 use super::node::DemoNode;
 use crate::admin::ApiCall;
 
-/// The connection counters of the HTTPS listener, each with its meaning. `docs/metrics.md` describes them.
+/// The connection counters of the HTTPS listener, each with its meaning. `docs/reference/metrics.md` describes them.
 const DROP_REASONS: [(&str, &str, &str); 8] = [
     ("refused", "source", "the connection limit per IP address was reached (limits.connections_per_source)"),
     ("refused", "full", "all connection slots were in use (limits.connections)"),
@@ -32,7 +32,8 @@ pub(super) async fn describe(node: &DemoNode) -> Vec<String> {
 fn describe_counter(node: u64, metrics: &str, (action, reason, description): &(&str, &str, &str)) -> Option<String> {
     let labels = [format!("reason=\"{reason}\""), "listener=\"https\"".to_owned()];
     let is_match = |line: &&str| {
-        line.starts_with(&format!("woad_connections_{action}_total{{")) && labels.iter().all(|label| line.contains(label))
+        line.starts_with(&format!("woad_connections_{action}_total{{"))
+            && labels.iter().all(|label| line.contains(label))
     };
     let count = metrics.lines().find(is_match)?.rsplit(' ').next()?;
     (count != "0").then(|| format!("node {node} closed {count} connections without a response: {description}"))
@@ -47,7 +48,8 @@ mod tests {
         let metrics = "woad_connections_refused_total{listener=\"https\",reason=\"full\"} 0\n\
                        woad_connections_refused_total{listener=\"https\",reason=\"source\"} 12\n\
                        woad_connections_refused_total{listener=\"operations\",reason=\"full\"} 3\n";
-        let messages: Vec<String> = DROP_REASONS.iter().filter_map(|counter| describe_counter(2, metrics, counter)).collect();
+        let messages: Vec<String> =
+            DROP_REASONS.iter().filter_map(|counter| describe_counter(2, metrics, counter)).collect();
         assert!(messages.len() == 1 && messages[0].contains("node 2 closed 12 connections"), "{messages:?}");
     }
 }

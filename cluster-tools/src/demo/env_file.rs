@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 
 use woad_admin_api::ShellVariable;
 
+use super::cluster::DemoCluster;
 use super::error::DemoError;
 use super::grid::{HOST, VO};
 use super::interactive::{console_url, sign_in_url};
 use super::steps::DemoOutcome;
-use super::cluster::DemoCluster;
 use crate::private_file;
 
 /// The default file name in the demo's directory.

@@ -161,7 +161,10 @@ impl DemoError {
             // Nodes reject requests that they cannot complete in time.
             Self::UnexpectedResponse { detail, .. } => detail.starts_with("503"),
             Self::AdminApi { failure, .. } => {
-                matches!(**failure, CliError::Unreachable { .. } | CliError::Unavailable(_) | CliError::OutcomeUnknown(_))
+                matches!(
+                    **failure,
+                    CliError::Unreachable { .. } | CliError::Unavailable(_) | CliError::OutcomeUnknown(_)
+                )
             }
             _ => false,
         }
@@ -170,6 +173,10 @@ impl DemoError {
     /// Wraps a timing-related error in [`Self::MachineTooBusy`] if the processes got too little CPU time, so that it does not
     /// count against the cluster.
     pub(super) fn with_cpu_usage(self, cpu_usage: CpuUsage) -> Self {
-        if self.is_timing_related() && cpu_usage.is_starved() { Self::MachineTooBusy { cpu_usage, cause: Box::new(self) } } else { self }
+        if self.is_timing_related() && cpu_usage.is_starved() {
+            Self::MachineTooBusy { cpu_usage, cause: Box::new(self) }
+        } else {
+            self
+        }
     }
 }

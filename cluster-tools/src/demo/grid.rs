@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use woad_attribute_certificates::{X500Name, format_vomses_line};
 
-use super::certificates::{DemoCa, CA_NAME_HASHES, LOCALHOST};
+use super::certificates::{CA_NAME_HASHES, DemoCa, LOCALHOST};
 use super::env_file::format_export;
 use super::error::DemoError;
 use super::node::DemoNode;
@@ -18,7 +18,8 @@ pub(super) const VO: &str = "atlas";
 /// The VO's host name for clients and sites. It points to the first node, but the other nodes serve the VO too.
 pub(super) const HOST: &str = LOCALHOST;
 /// A signing policy that lets the CA sign any subject.
-const SIGNING_POLICY: &str = "access_id_CA X509 '/CN=Woad demo CA'\npos_rights globus CA:sign\ncond_subjects globus '\"/*\"'\n";
+const SIGNING_POLICY: &str =
+    "access_id_CA X509 '/CN=Woad demo CA'\npos_rights globus CA:sign\ncond_subjects globus '\"/*\"'\n";
 
 /// The directory with the grid files.
 pub(super) struct GridFiles {
@@ -114,7 +115,8 @@ impl GridFiles {
 
     /// Writes the `vomses` file with these nodes. Clients try the next node if one does not respond.
     pub(super) fn write_vomses<'a>(&self, nodes: impl IntoIterator<Item = &'a DemoNode>) -> Result<(), DemoError> {
-        let signer = X500Name::parse(&format!("/CN={HOST}")).map_err(|error| DemoError::CheckFailed(error.to_string()))?;
+        let signer =
+            X500Name::parse(&format!("/CN={HOST}")).map_err(|error| DemoError::CheckFailed(error.to_string()))?;
         let line = |node: &DemoNode| format_vomses_line(VO, &node.https_address.ip().to_string(), self.port, &signer);
         let (path, text) = (self.vomses(), nodes.into_iter().map(line).collect::<String>());
         map_file_error(&path, fs::write(&path, text))

@@ -11,7 +11,7 @@ use rustls::pki_types::{CertificateDer, UnixTime};
 use tokio::process::Command;
 use tokio::time::timeout;
 use woad_attribute_certificates::AttributeCertificate;
-use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy};
+use woad_grid_certificates::{ExpiredCrlPolicy, TrustedCas};
 
 use super::error::DemoError;
 use super::grid::{GridFiles, VO};
@@ -85,7 +85,9 @@ async fn run_builtin_client(grid: &GridFiles, node: &DemoNode) -> Result<(), Dem
         to: Some(grid.proxy()),
     };
     let result = tokio::task::spawn_blocking(move || check::collect_findings(&args)).await;
-    let findings = result.map_err(io::Error::other)?.map_err(|failure| unexpected_response(node, BUILTIN_CLIENT, failure.to_string()))?;
+    let findings = result
+        .map_err(io::Error::other)?
+        .map_err(|failure| unexpected_response(node, BUILTIN_CLIENT, failure.to_string()))?;
     if findings.is_empty() { Ok(()) } else { Err(unexpected_response(node, BUILTIN_CLIENT, findings.join("; "))) }
 }
 

@@ -15,7 +15,10 @@ pub(super) fn find_post_form(page: &str) -> Option<HtmlForm> {
     while let Some((tag, after)) = next_tag(rest, &["form"]) {
         let content = after.split("</form>").next().unwrap_or_default();
         if find_attribute(tag, "method").is_some_and(|method| method.eq_ignore_ascii_case("post")) {
-            return Some(HtmlForm { action: find_attribute(tag, "action").unwrap_or_default(), fields: parse_fields(content) });
+            return Some(HtmlForm {
+                action: find_attribute(tag, "action").unwrap_or_default(),
+                fields: parse_fields(content),
+            });
         }
         rest = after;
     }

@@ -7,15 +7,15 @@ use std::time::Duration;
 
 use tokio::sync::mpsc;
 
+use super::cluster::DemoCluster;
 use super::error::DemoError;
 use super::grid::{HOST, VO};
 use super::grid_client::{self, DEBIAN_CLIENT};
-use super::user_flows;
+use super::node::DemoNode;
 use super::processes::read_log_tail;
 use super::reporter::Reporter;
-use super::node::DemoNode;
 use super::steps::DemoOutcome;
-use super::cluster::DemoCluster;
+use super::user_flows;
 
 /// How often the processes are checked.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -60,7 +60,7 @@ pub(super) async fn print_guide(cluster: &DemoCluster, demo: &DemoOutcome, env_f
     let (administrator, alice) = (&demo.seeded.administrator, &demo.seeded.alice);
     reporter.print_line(&format!(
         "
-The cluster runs on. Five things to try:
+The cluster keeps running. Five things to try:
 
 1. Open the admin console, and sign in as {} with the password {}
        {}
@@ -69,7 +69,7 @@ The cluster runs on. Five things to try:
 2. In a private window, sign in as the member {} with the password {}
        {}
 
-3. In another terminal, ask the cluster how it is:
+3. In another terminal, check the state of the cluster:
        . {}
        woadctl cluster status
 
@@ -90,17 +90,18 @@ The cluster runs on. Five things to try:
     if let Some((node, is_leader)) = choose_node_to_kill(cluster).await
         && let Some(pid) = cluster.processes.pid(node.number)
     {
-        let (leader_note, election_note) = if is_leader { (", the leader", " Another node is now the leader.") } else { ("", "") };
+        let (leader_note, election_note) =
+            if is_leader { (", the leader", " Another node is now the leader.") } else { ("", "") };
         reporter.print_line(&format!(
             "
-5. Kill node {}{leader_note}, and ask again:
+5. Kill node {}{leader_note}, and check again:
        kill -9 {pid}
        woadctl cluster status
    Reload the page, too: you are still signed in.{election_note}",
             node.id(),
         ));
     }
-    reporter.print_line("\nCtrl-C stops the nodes and removes everything. More to try: docs/demo.md");
+    reporter.print_line("\nCtrl-C stops the nodes and removes everything. More to try: docs/get-started/demo.md");
 }
 
 /// Starts reading the terminal, and returns a channel with one message per line. Returns `None` if there is no
@@ -145,7 +146,7 @@ pub(super) async fn watch_nodes(cluster: &mut DemoCluster, reporter: &Reporter) 
         }
         while let Some((number, status)) = cluster.processes.take_exited() {
             if let Some(node) = cluster.nodes.iter().find(|node| node.number == number) {
-                reporter.print_line(&format!("\nNode {} has ended ({status}).", node.id()));
+                reporter.print_line(&format!("\nNode {} has exited ({status}).", node.id()));
                 // The node was not killed by a signal, so its log has the cause.
                 if !status.starts_with("signal") {
                     for line in read_log_tail(node) {

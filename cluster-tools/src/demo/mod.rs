@@ -2,27 +2,27 @@
 
 mod browser;
 mod certificates;
+mod cluster;
+mod cpu_usage;
+mod dropped_connections;
 mod env_file;
 mod error;
 mod grid;
 mod grid_client;
 mod html;
+mod interactive;
 mod load;
+mod node;
 mod oauth;
-mod users;
-mod user_flows;
 mod ports;
 mod processes;
-mod cpu_usage;
 mod reporter;
 mod scim;
-mod node;
-mod interactive;
 mod steps;
-mod dropped_connections;
+mod user_flows;
+mod users;
 mod verify;
 mod watchdog;
-mod cluster;
 
 use std::cell::Cell;
 use std::path::{Path, PathBuf};
@@ -30,12 +30,12 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use tokio::signal::unix::{SignalKind, signal};
 
-pub(crate) use error::DemoStepError;
+use cluster::DemoCluster;
 use error::DemoError;
-pub(crate) use ports::{PortReservation, NodePorts};
+pub(crate) use error::DemoStepError;
+pub(crate) use ports::{NodePorts, PortReservation};
 use reporter::Reporter;
 pub(crate) use watchdog::Watchdog;
-use cluster::DemoCluster;
 
 /// Arguments of `woadctl demo`.
 #[derive(Args)]
@@ -58,7 +58,7 @@ pub(crate) struct DemoArgs {
     #[arg(long)]
     keep: bool,
     /// Run as the watchdog that stops the nodes if the demo is killed. Used only by the demo itself.
-    #[arg(long, hide = true, value_name = "FOLDER", exclusive = true)]
+    #[arg(long, hide = true, value_name = "DIR", exclusive = true)]
     watchdog: Option<PathBuf>,
     #[command(flatten)]
     unused: IgnoredConnectionArgs,
@@ -89,8 +89,10 @@ pub(crate) async fn run(args: DemoArgs) -> Result<(), Box<DemoStepError>> {
     }
     let reporter = Reporter::new(args.verbose, args.check);
     let mut cluster = DemoCluster::new(&args, &reporter).map_err(|cause| DemoStepError::boxed("preparing", cause))?;
-    reporter.print_line("Three nodes on this machine form a cluster, lose their leader, and then lose all their data. This \
-        takes about 25 seconds.");
+    reporter.print_line(
+        "Three nodes on this machine form a cluster, lose their leader, and then lose all their data. This \
+        takes about 25 seconds.",
+    );
     reporter.print_detail(&format!("All their files are in {}", cluster.path().display()));
     let steps_finished = Cell::new(false);
     let outcome = tokio::select! {
@@ -100,7 +102,11 @@ pub(crate) async fn run(args: DemoArgs) -> Result<(), Box<DemoStepError>> {
     // Print the last lines of the nodes' logs before their directory is removed.
     if let Err(error) = &outcome
         && (matches!(error.cause, DemoError::NodeExited { .. })
-            || (args.check && !matches!(error.cause, DemoError::Interrupted(_) | DemoError::AllNodesExited | DemoError::MachineTooBusy { .. })))
+            || (args.check
+                && !matches!(
+                    error.cause,
+                    DemoError::Interrupted(_) | DemoError::AllNodesExited | DemoError::MachineTooBusy { .. }
+                )))
     {
         cluster.print_log_tails(&reporter);
     }
@@ -115,10 +121,16 @@ fn signal_outcome(signal: &'static str, steps_finished: bool) -> Result<(), Box<
 }
 
 /// Runs the demo steps, then sets `steps_finished` and keeps the nodes running. Returns only with `--check` or on an error.
-async fn run_and_keep_alive(args: &DemoArgs, cluster: &mut DemoCluster, reporter: &Reporter, steps_finished: &Cell<bool>) -> Result<(), Box<DemoStepError>> {
+async fn run_and_keep_alive(
+    args: &DemoArgs,
+    cluster: &mut DemoCluster,
+    reporter: &Reporter,
+    steps_finished: &Cell<bool>,
+) -> Result<(), Box<DemoStepError>> {
     let demo = steps::run_all(cluster, reporter).await?;
     let env_file: &Path = &cluster.env_file;
-    env_file::write(env_file, cluster, &demo).map_err(|cause| DemoStepError::boxed("writing the environment file", cause))?;
+    env_file::write(env_file, cluster, &demo)
+        .map_err(|cause| DemoStepError::boxed("writing the environment file", cause))?;
     match &demo.failed_step {
         None => reporter.print_summary(),
         Some(error) => reporter.print_line(&format!("\nThe remaining steps are skipped: {error}.")),

@@ -189,7 +189,9 @@ impl DemoNode {
 
     /// Calls the node's admin API.
     pub(super) async fn call_admin(&self, call: ApiCall) -> Result<Value, DemoError> {
-        self.try_call_admin(call).await.map_err(|failure| DemoError::AdminApi { number: self.number, failure: Box::new(failure) })
+        self.try_call_admin(call)
+            .await
+            .map_err(|failure| DemoError::AdminApi { number: self.number, failure: Box::new(failure) })
     }
 
     /// Calls the node's admin API and returns the original error, for callers that expect failures.

@@ -7,7 +7,7 @@ use reqwest::{Response, StatusCode};
 use serde_json::Value;
 
 use super::error::DemoError;
-use super::node::{RESPONSE_TIMEOUT, DemoNode};
+use super::node::{DemoNode, RESPONSE_TIMEOUT};
 use super::steps::DemoCredentials;
 
 /// The scope of the tokens that the demo requests.
@@ -88,7 +88,8 @@ fn is_connection_closed(error: &reqwest::Error) -> bool {
 async fn read_json(node: &DemoNode, request_label: &'static str, response: Response) -> Result<Value, DemoError> {
     let status = response.status();
     let body = response.bytes().await.map_err(|error| no_response_error(node, request_label, &error))?;
-    let unexpected = |detail: String| DemoError::UnexpectedResponse { number: node.number, request: request_label, detail };
+    let unexpected =
+        |detail: String| DemoError::UnexpectedResponse { number: node.number, request: request_label, detail };
     if status != StatusCode::OK {
         return Err(unexpected(describe_response(status, &body)));
     }
@@ -103,13 +104,20 @@ pub(super) struct IssuedToken {
 }
 
 /// Requests a token with the demo's scope.
-pub(super) async fn request_token(node: &DemoNode, credentials: &DemoCredentials) -> Result<TimedResponse<String>, DemoError> {
+pub(super) async fn request_token(
+    node: &DemoNode,
+    credentials: &DemoCredentials,
+) -> Result<TimedResponse<String>, DemoError> {
     let TimedResponse { value, elapsed } = request_token_for_scope(node, credentials, SCOPE).await?;
     Ok(TimedResponse { value: value.token, elapsed })
 }
 
 /// Requests a token with exactly this scope.
-pub(super) async fn request_token_for_scope(node: &DemoNode, credentials: &DemoCredentials, scope: &str) -> Result<TimedResponse<IssuedToken>, DemoError> {
+pub(super) async fn request_token_for_scope(
+    node: &DemoNode,
+    credentials: &DemoCredentials,
+    scope: &str,
+) -> Result<TimedResponse<IssuedToken>, DemoError> {
     const PATH: &str = "/token";
     let started = Instant::now();
     let fields = [("grant_type", "client_credentials"), ("scope", scope)];
@@ -130,7 +138,11 @@ pub(super) async fn request_token_for_scope(node: &DemoNode, credentials: &DemoC
 }
 
 /// Introspects a token on a node.
-pub(super) async fn introspect(node: &DemoNode, credentials: &DemoCredentials, token: &str) -> Result<TimedResponse<Value>, DemoError> {
+pub(super) async fn introspect(
+    node: &DemoNode,
+    credentials: &DemoCredentials,
+    token: &str,
+) -> Result<TimedResponse<Value>, DemoError> {
     const PATH: &str = "/introspect";
     let started = Instant::now();
     let value = read_json(node, PATH, post_form(node, credentials, PATH, &[("token", token)]).await?).await?;
@@ -138,10 +150,15 @@ pub(super) async fn introspect(node: &DemoNode, credentials: &DemoCredentials, t
 }
 
 /// Checks whether a token of the credentials' client is active.
-pub(super) async fn check_active(node: &DemoNode, credentials: &DemoCredentials, token: &str) -> Result<TimedResponse<bool>, DemoError> {
+pub(super) async fn check_active(
+    node: &DemoNode,
+    credentials: &DemoCredentials,
+    token: &str,
+) -> Result<TimedResponse<bool>, DemoError> {
     const PATH: &str = "/introspect";
     let TimedResponse { value: response, elapsed } = introspect(node, credentials, token).await?;
-    let unexpected = |detail: &str| DemoError::UnexpectedResponse { number: node.number, request: PATH, detail: detail.to_owned() };
+    let unexpected =
+        |detail: &str| DemoError::UnexpectedResponse { number: node.number, request: PATH, detail: detail.to_owned() };
     match response.get("active") {
         Some(Value::Bool(true)) => {
             let client = response.get("client_id").and_then(Value::as_str);
@@ -160,20 +177,35 @@ pub(super) async fn check_active(node: &DemoNode, credentials: &DemoCredentials,
 }
 
 /// Revokes a token, which is a durable write.
-pub(super) async fn revoke(node: &DemoNode, credentials: &DemoCredentials, token: &str) -> Result<TimedResponse<RevocationOutcome>, DemoError> {
+pub(super) async fn revoke(
+    node: &DemoNode,
+    credentials: &DemoCredentials,
+    token: &str,
+) -> Result<TimedResponse<RevocationOutcome>, DemoError> {
     const PATH: &str = "/revoke";
     let started = Instant::now();
     let response = match post_form(node, credentials, PATH, &[("token", token)]).await {
         Ok(response) => response,
-        Err(error) => return Ok(TimedResponse { value: RevocationOutcome::Unknown(error.to_string()), elapsed: started.elapsed() }),
+        Err(error) => {
+            return Ok(TimedResponse {
+                value: RevocationOutcome::Unknown(error.to_string()),
+                elapsed: started.elapsed(),
+            });
+        }
     };
     let status = response.status();
     let body = response.bytes().await.unwrap_or_default();
     let elapsed = started.elapsed();
     match status {
         StatusCode::OK => Ok(TimedResponse { value: RevocationOutcome::Acknowledged, elapsed }),
-        StatusCode::SERVICE_UNAVAILABLE => Ok(TimedResponse { value: RevocationOutcome::Unknown(describe_response(status, &body)), elapsed }),
-        _ => Err(DemoError::UnexpectedResponse { number: node.number, request: PATH, detail: describe_response(status, &body) }),
+        StatusCode::SERVICE_UNAVAILABLE => {
+            Ok(TimedResponse { value: RevocationOutcome::Unknown(describe_response(status, &body)), elapsed })
+        }
+        _ => Err(DemoError::UnexpectedResponse {
+            number: node.number,
+            request: PATH,
+            detail: describe_response(status, &body),
+        }),
     }
 }
 

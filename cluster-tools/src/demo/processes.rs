@@ -73,7 +73,8 @@ impl NodeProcesses {
             let path = path.to_owned();
             move |source| DemoError::File { path, source }
         };
-        let log = OpenOptions::new().create(true).append(true).open(node.log_path()).map_err(file_error(&node.log_path()))?;
+        let log =
+            OpenOptions::new().create(true).append(true).open(node.log_path()).map_err(file_error(&node.log_path()))?;
         let stderr_log = log.try_clone().map_err(file_error(&node.log_path()))?;
         let mut command = self.build_command(node);
         command.stdout(log).stderr(stderr_log);
@@ -173,7 +174,10 @@ impl NodeProcesses {
                 Err(_) => {
                     // Dropping the child sends the kill signal again.
                     let _ = process.child.kill().await;
-                    unclean.push((process.number, format!("still running {} s after SIGTERM; killed", STOP_TIMEOUT.as_secs())));
+                    unclean.push((
+                        process.number,
+                        format!("still running {} s after SIGTERM; killed", STOP_TIMEOUT.as_secs()),
+                    ));
                 }
             }
             self.watchdog.unregister_process(process.pid);

@@ -96,7 +96,11 @@ impl Reporter {
     /// Prints a request and its response, only with `--verbose`.
     pub(super) fn print_request(&self, node: &DemoNode, request: &str, response: &str, elapsed: Duration) {
         let endpoint = if request.contains(" /v1/") { node.socket_name() } else { node.url.clone() };
-        self.print_detail(&format!("{:>9}  {request}  to node {} ({endpoint}): {response}", format_elapsed(elapsed), node.number));
+        self.print_detail(&format!(
+            "{:>9}  {request}  to node {} ({endpoint}): {response}",
+            format_elapsed(elapsed),
+            node.number
+        ));
     }
 
     /// Prints an event other than a request, with its duration, only with `--verbose`.

@@ -6,8 +6,8 @@ use reqwest::StatusCode;
 use serde_json::Value;
 
 use super::error::DemoError;
-use super::oauth::{TimedResponse, no_response_error};
 use super::node::DemoNode;
+use super::oauth::{TimedResponse, no_response_error};
 
 /// The request that counts users, as it appears in the output.
 pub(super) const COUNT_REQUEST: &str = "GET /scim/v2/Users?count=1";
@@ -24,6 +24,10 @@ pub(super) async fn count_users(node: &DemoNode, token: &str) -> Result<TimedRes
     let total = body.get("totalResults").and_then(Value::as_u64).and_then(|total| usize::try_from(total).ok());
     match total.filter(|_| status == StatusCode::OK) {
         Some(value) => Ok(TimedResponse { value, elapsed: started.elapsed() }),
-        None => Err(DemoError::UnexpectedResponse { number: node.number, request: COUNT_REQUEST, detail: format!("{status} without a list response") }),
+        None => Err(DemoError::UnexpectedResponse {
+            number: node.number,
+            request: COUNT_REQUEST,
+            detail: format!("{status} without a list response"),
+        }),
     }
 }

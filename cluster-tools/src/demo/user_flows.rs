@@ -11,10 +11,10 @@ use uuid::Uuid;
 
 use super::browser::Browser;
 use super::error::DemoError;
-use super::oauth::{self, TimedResponse, describe_response, no_response_error};
-use super::users::DemoUser;
 use super::node::DemoNode;
+use super::oauth::{self, TimedResponse, describe_response, no_response_error};
 use super::steps::DemoCredentials;
+use super::users::DemoUser;
 
 /// The redirect URI of the demo's client. Nothing listens there.
 pub(super) const REDIRECT_URI: &str = "http://127.0.0.1:9/callback";
@@ -43,7 +43,11 @@ pub(super) async fn sign_in(
 ) -> Result<TimedResponse<(String, String, Vec<String>)>, DemoError> {
     const REQUEST_LABEL: &str = "GET /authorize";
     let started = Instant::now();
-    let unexpected = |detail: &str| DemoError::UnexpectedResponse { number: node.number, request: REQUEST_LABEL, detail: detail.to_owned() };
+    let unexpected = |detail: &str| DemoError::UnexpectedResponse {
+        number: node.number,
+        request: REQUEST_LABEL,
+        detail: detail.to_owned(),
+    };
     let verifier = format!("{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple());
     let challenge = URL_SAFE_NO_PAD.encode(digest(&SHA256, verifier.as_bytes()));
     let (state, nonce) = (Uuid::new_v4().simple().to_string(), Uuid::new_v4().simple().to_string());
@@ -57,10 +61,12 @@ pub(super) async fn sign_in(
         ("code_challenge", &challenge),
         ("code_challenge_method", "S256"),
     ];
-    let start = Url::parse_with_params(&format!("{}/authorize", node.url), parameters).map_err(|_| unexpected("invalid URL"))?;
+    let start = Url::parse_with_params(&format!("{}/authorize", node.url), parameters)
+        .map_err(|_| unexpected("invalid URL"))?;
     let mut browser = Browser::new(node, user);
     let callback = browser.navigate_until(start, REDIRECT_URI).await?;
-    let response = |name: &str| callback.query_pairs().find(|(key, _)| key == name).map(|(_, value)| value.into_owned());
+    let response =
+        |name: &str| callback.query_pairs().find(|(key, _)| key == name).map(|(_, value)| value.into_owned());
     if let Some(error) = response("error") {
         return Err(unexpected(&format!("the client receives the error {error}")));
     }
@@ -72,7 +78,10 @@ pub(super) async fn sign_in(
 }
 
 /// Signs a user in to the account page. Returns the requests made.
-pub(super) async fn open_account_page(node: &DemoNode, user: &DemoUser) -> Result<TimedResponse<Vec<String>>, DemoError> {
+pub(super) async fn open_account_page(
+    node: &DemoNode,
+    user: &DemoUser,
+) -> Result<TimedResponse<Vec<String>>, DemoError> {
     let started = Instant::now();
     let url = format!("{}/account", node.url);
     let invalid_url = |_| DemoError::CheckFailed(format!("{url} is not a valid URL"));
@@ -84,7 +93,10 @@ pub(super) async fn open_account_page(node: &DemoNode, user: &DemoUser) -> Resul
 }
 
 /// Signs an administrator in and opens the admin console. Returns the requests made.
-pub(super) async fn open_console(node: &DemoNode, administrator: &DemoUser) -> Result<TimedResponse<Vec<String>>, DemoError> {
+pub(super) async fn open_console(
+    node: &DemoNode,
+    administrator: &DemoUser,
+) -> Result<TimedResponse<Vec<String>>, DemoError> {
     let started = Instant::now();
     let url = console_url(node);
     let start = Url::parse(&url).map_err(|_| DemoError::CheckFailed(format!("{url} is not a valid URL")))?;
@@ -138,13 +150,18 @@ pub(super) async fn exchange_code(
 }
 
 /// Tries to use a refresh token.
-pub(super) async fn refresh(node: &DemoNode, client: &str, refresh: &str) -> Result<TimedResponse<RefreshOutcome>, DemoError> {
+pub(super) async fn refresh(
+    node: &DemoNode,
+    client: &str,
+    refresh: &str,
+) -> Result<TimedResponse<RefreshOutcome>, DemoError> {
     let started = Instant::now();
     let form = [("grant_type", "refresh_token"), ("client_id", client), ("refresh_token", refresh)];
     let (status, response) = post_token_request(node, &form).await?;
     let value = if status == StatusCode::OK {
         RefreshOutcome::Accepted
-    } else if status == StatusCode::BAD_REQUEST && response.get("error").and_then(Value::as_str) == Some("invalid_grant")
+    } else if status == StatusCode::BAD_REQUEST
+        && response.get("error").and_then(Value::as_str) == Some("invalid_grant")
     {
         RefreshOutcome::Rejected(describe_response(status, response.to_string().as_bytes()))
     } else {
@@ -165,13 +182,23 @@ pub(super) async fn fetch_userinfo(node: &DemoNode, access: &str) -> Result<Time
     let value = match status {
         StatusCode::OK => serde_json::from_slice(&body).ok(),
         StatusCode::UNAUTHORIZED => None,
-        _ => return Err(DemoError::UnexpectedResponse { number: node.number, request: PATH, detail: describe_response(status, &body) }),
+        _ => {
+            return Err(DemoError::UnexpectedResponse {
+                number: node.number,
+                request: PATH,
+                detail: describe_response(status, &body),
+            });
+        }
     };
     Ok(TimedResponse { value, elapsed: started.elapsed() })
 }
 
 /// Checks whether a node reports a user's token as active.
-pub(super) async fn check_active(node: &DemoNode, credentials: &DemoCredentials, token: &str) -> Result<TimedResponse<bool>, DemoError> {
+pub(super) async fn check_active(
+    node: &DemoNode,
+    credentials: &DemoCredentials,
+    token: &str,
+) -> Result<TimedResponse<bool>, DemoError> {
     let response = oauth::introspect(node, credentials, token).await?;
     Ok(TimedResponse { value: response.value.get("active") == Some(&Value::Bool(true)), elapsed: response.elapsed })
 }

@@ -60,8 +60,10 @@ impl DemoUsers {
         let mut records = Vec::new();
         let mut leaves = Vec::new();
         for top in TOP_LEVEL_GROUPS {
-            records
-                .push((RecordKind::Group, into_object(json!({ "full_name": top, "description": format!("Experiment {top}") }))));
+            records.push((
+                RecordKind::Group,
+                into_object(json!({ "full_name": top, "description": format!("Experiment {top}") })),
+            ));
             for subgroup in SUBGROUPS {
                 let name = format!("{top}/{subgroup}");
                 // Tokens include an optional group only on request.

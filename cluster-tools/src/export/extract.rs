@@ -7,8 +7,8 @@ use futures::{StreamExt as _, TryStreamExt as _, stream};
 use serde_json::{Value, json};
 use woad_admin_api::{group, user};
 
-use super::{ExportError, ExportCounts, write_user_group_record, str_field, write_record};
-use crate::admin::{AdminClient, ApiCall, Paginator, is_id, format_reference};
+use super::{ExportCounts, ExportError, str_field, write_record, write_user_group_record};
+use crate::admin::{AdminClient, ApiCall, Paginator, format_reference, is_id};
 use crate::error::CliError;
 use crate::import::records::{DEFAULT_CONCURRENCY, RecordKind};
 use crate::table::array_field;
@@ -56,7 +56,9 @@ pub(crate) async fn extract(
     let mut groups = Paginator::new(admin, "groups", || ApiCall::new(&group::LIST, &[realm])).fetch_all().await?;
     groups.sort_by_cached_key(|group| str_field(group, "full_name").to_owned());
     let user = match target {
-        ExtractTarget::User(name) => Some(admin.call(ApiCall::new(&user::SHOW, &[realm, &format_reference(name)])).await?),
+        ExtractTarget::User(name) => {
+            Some(admin.call(ApiCall::new(&user::SHOW, &[realm, &format_reference(name)])).await?)
+        }
         ExtractTarget::Group(_) => None,
     };
     let (ancestors, groups) = match target {
@@ -133,7 +135,8 @@ pub(crate) async fn extract(
 
 /// Returns the ancestors of a group, and the group with its subgroups.
 fn select_branch(groups: Vec<Value>, root: &str) -> (Vec<Value>, Vec<Value>) {
-    let is_ancestor = |ancestor: &str, other: &str| other.strip_prefix(ancestor).is_some_and(|rest| rest.starts_with('/'));
+    let is_ancestor =
+        |ancestor: &str, other: &str| other.strip_prefix(ancestor).is_some_and(|rest| rest.starts_with('/'));
     let groups = groups.into_iter().filter(|group| {
         let name = str_field(group, "full_name");
         name == root || is_ancestor(root, name) || is_ancestor(name, root)

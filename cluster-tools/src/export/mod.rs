@@ -10,10 +10,11 @@ use woad_admin_api::{group, user};
 
 use crate::admin::{AdminClient, ApiCall, Paginator};
 use crate::error::CliError;
-use crate::import::records::{RecordKind, Progress};
+use crate::import::records::{Progress, RecordKind};
 
 /// Fields that only the cluster sets, and that are not exported.
-const SERVER_SET_FIELDS: [&str; 8] = ["status", "created_ms", "modified_ms", "revision", "parent", "leaf", "optional", "groups"];
+const SERVER_SET_FIELDS: [&str; 8] =
+    ["status", "created_ms", "modified_ms", "revision", "parent", "leaf", "optional", "groups"];
 
 /// The one field that is true by default, so that `false` must be written.
 const VERIFIED_FIELD: &str = "verified";
@@ -62,7 +63,8 @@ pub(crate) async fn export_realm(
     let mut counts = ExportCounts::default();
 
     progress.begin(RecordKind::Group.plural(), None);
-    let mut groups = Paginator::new(admin, "groups", || ApiCall::new(&group::LIST, &[realm])).with_retries().fetch_all().await?;
+    let mut groups =
+        Paginator::new(admin, "groups", || ApiCall::new(&group::LIST, &[realm])).with_retries().fetch_all().await?;
     groups.sort_by_cached_key(|group| str_field(group, "full_name").to_owned());
     for group in &groups {
         write_record(out, RecordKind::Group, group)?;
@@ -90,7 +92,8 @@ pub(crate) async fn export_realm(
         let mut pages = Paginator::new(admin, "members", || ApiCall::new(&group::MEMBERS, &path_params)).with_retries();
         while let Some(members) = pages.next_page().await? {
             for member in &members {
-                counts.memberships += usize::from(write_user_group_record(out, RecordKind::Membership, member, name, &names)?);
+                counts.memberships +=
+                    usize::from(write_user_group_record(out, RecordKind::Membership, member, name, &names)?);
             }
             progress.advance(members.len() as u64);
         }
@@ -145,7 +148,9 @@ fn strip_unset(value: &Value) -> Option<Value> {
         }
         Value::Object(fields) => {
             // Write `verified` even if it is false: an email address without it is treated as verified.
-            let strip_field = |name: &str, value: &Value| if name == VERIFIED_FIELD { Some(value.clone()) } else { strip_unset(value) };
+            let strip_field = |name: &str, value: &Value| {
+                if name == VERIFIED_FIELD { Some(value.clone()) } else { strip_unset(value) }
+            };
             let stripped = fields.iter().filter_map(|(name, value)| Some((name.clone(), strip_field(name, value)?)));
             let fields: Map<String, Value> = stripped.collect();
             (!fields.is_empty()).then(|| fields.into())
@@ -167,7 +172,9 @@ pub(super) fn write_user_group_record(
     fields.insert("user".to_owned(), json!(user));
     fields.insert("group".to_owned(), json!(group));
     for name in ["starts_ms", "ends_ms"] {
-        if let Some(timestamp) = entry.get(name).filter(|timestamp| timestamp.as_u64().is_some_and(|timestamp| timestamp > 0)) {
+        if let Some(timestamp) =
+            entry.get(name).filter(|timestamp| timestamp.as_u64().is_some_and(|timestamp| timestamp > 0))
+        {
             fields.insert(name.to_owned(), timestamp.clone());
         }
     }

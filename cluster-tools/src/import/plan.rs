@@ -7,9 +7,10 @@ use base64::prelude::BASE64_STANDARD;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use woad_admin_api::Secret;
-use woad_admin_api::import::{ImportedUser, ImportRecord, ImportRecordKind};
+use woad_admin_api::import::{ImportRecord, ImportRecordKind, ImportedUser};
 use woad_admin_api::user::{Certificate, LinkedAccount, SshKey};
 
+use super::report::label_for;
 use super::report::{ImportReport, RowVerdict};
 
 /// User fields in which other servers keep leading and trailing spaces, which Woad rejects.
@@ -48,7 +49,9 @@ impl ImportStage {
             ImportRecordKind::SshKey { .. } => (7, "SSH keys", false),
             ImportRecordKind::LinkedAccount { .. } => (8, "linked accounts", false),
             ImportRecordKind::Membership { .. } => (9, "memberships", false),
-            ImportRecordKind::Manager { .. } | ImportRecordKind::Administrator { .. } | ImportRecordKind::Reader { .. } => (10, "roles", true),
+            ImportRecordKind::Manager { .. }
+            | ImportRecordKind::Administrator { .. }
+            | ImportRecordKind::Reader { .. } => (10, "roles", true),
             ImportRecordKind::Client(_) => (11, "clients", false),
             ImportRecordKind::Owner { .. } => (12, "owners of clients", true),
             ImportRecordKind::NoPermitAll | ImportRecordKind::ScopePolicy(_) => (13, "scope policies", true),
@@ -85,11 +88,22 @@ impl ImportPlan {
     }
 
     /// Adds a record, such as a group or a membership, at this depth of the tree.
-    pub(super) fn add_at_depth(&mut self, depth: usize, (location, label): RowRef<'_>, key: String, data: ImportRecordKind) {
+    pub(super) fn add_at_depth(
+        &mut self,
+        depth: usize,
+        (location, label): RowRef<'_>,
+        key: String,
+        data: ImportRecordKind,
+    ) {
         if self.keys.insert(key.clone()) {
             let stage = self.stages.entry(ImportStage::for_record(&data, depth)).or_default();
-            stage.push(PlanItem { location: location.to_owned(), label: label.to_owned(), record: ImportRecord { key, thing: data } });
-        } else if matches!(data, ImportRecordKind::Person(_) | ImportRecordKind::Group(_) | ImportRecordKind::Client(_)) {
+            stage.push(PlanItem {
+                location: location.to_owned(),
+                label: label.to_owned(),
+                record: ImportRecord { key, thing: data },
+            });
+        } else if matches!(data, ImportRecordKind::Person(_) | ImportRecordKind::Group(_) | ImportRecordKind::Client(_))
+        {
             self.reject((location, label), "an earlier row has the same id or name");
         }
     }
@@ -113,7 +127,11 @@ impl ImportPlan {
     /// Reports in one line that a number of rows are skipped, with the reason.
     pub(super) fn skip_rows(&mut self, location: &str, rows: usize, reason: &str) {
         if rows != 0 {
-            self.report_row(RowVerdict::LeftBehind, (location, &format!("{rows} {}", if rows == 1 { "row" } else { "rows" })), reason);
+            self.report_row(
+                RowVerdict::LeftBehind,
+                (location, &format!("{rows} {}", if rows == 1 { "row" } else { "rows" })),
+                reason,
+            );
         }
     }
 
@@ -126,7 +144,11 @@ impl ImportPlan {
             }
         }
         match parse_typed(fields) {
-            Ok(fields) => self.add_record(row_ref, key.to_owned(), ImportRecordKind::Person(Box::new(ImportedUser { fields, ..extra }))),
+            Ok(fields) => self.add_record(
+                row_ref,
+                key.to_owned(),
+                ImportRecordKind::Person(Box::new(ImportedUser { fields, ..extra })),
+            ),
             Err(reason) => self.reject(row_ref, reason),
         }
     }
@@ -152,7 +174,8 @@ impl ImportPlan {
     }
 
     pub(super) fn add_membership(&mut self, row_ref: RowRef<'_>, user: &str, group: &str) {
-        let data = ImportRecordKind::Membership { person: user.to_owned(), group: group.to_owned(), starts_ms: 0, ends_ms: 0 };
+        let data =
+            ImportRecordKind::Membership { person: user.to_owned(), group: group.to_owned(), starts_ms: 0, ends_ms: 0 };
         self.add_record(row_ref, format!("membership:{user}:{group}"), data);
     }
 
@@ -162,7 +185,11 @@ impl ImportPlan {
     }
 
     pub(super) fn add_administrator(&mut self, row_ref: RowRef<'_>, user: &str) {
-        self.add_record(row_ref, format!("administrator:{user}"), ImportRecordKind::Administrator { person: user.to_owned() });
+        self.add_record(
+            row_ref,
+            format!("administrator:{user}"),
+            ImportRecordKind::Administrator { person: user.to_owned() },
+        );
     }
 
     pub(super) fn add_reader(&mut self, row_ref: RowRef<'_>, user: &str) {
@@ -185,14 +212,22 @@ impl ImportPlan {
         let mut first_holders: BTreeMap<String, String> = BTreeMap::new();
         for items in self.stages.values_mut() {
             for item in items.extract_if(.., |item| names(item).is_some_and(|names| is_shared(&names))) {
-                self.report.add_line(RowVerdict::NotCarried, &item.location, &item.label, "two users have this certificate");
+                self.report.add_line(
+                    RowVerdict::NotCarried,
+                    &item.location,
+                    &item.label,
+                    "two users have this certificate",
+                );
             }
             for item in items {
                 let ImportRecordKind::Person(user) = &mut item.record.thing else { continue };
-                user.same_as_holder_of.retain(|certificate_ref| !is_shared(&(certificate_ref.subject.clone(), certificate_ref.issuer.clone())));
+                user.same_as_holder_of.retain(|certificate_ref| {
+                    !is_shared(&(certificate_ref.subject.clone(), certificate_ref.issuer.clone()))
+                });
                 let Some(emails) = &mut user.fields.emails else { continue };
                 emails.retain(|email| {
-                    let holder = first_holders.entry(email.0.value.to_lowercase()).or_insert_with(|| item.label.clone());
+                    let holder =
+                        first_holders.entry(email.0.value.to_lowercase()).or_insert_with(|| item.label.clone());
                     if *holder != item.label {
                         let relation = if unique_emails { "is imported without" } else { "shares" };
                         let reason = format!("{relation} the email address {}, which {holder} has", email.0.value);
@@ -225,7 +260,8 @@ impl ImportPlan {
                 None => counts.push((stage.kind, items.len())),
             }
         }
-        let entries: Vec<String> = counts.into_iter().map(|(kind, count)| format!("{kind} {count}")).collect();
+        let entries: Vec<String> =
+            counts.into_iter().map(|(kind, count)| format!("{} {count}", label_for(kind))).collect();
         if entries.is_empty() { "found nothing".to_owned() } else { format!("found: {}", entries.join(", ")) }
     }
 }

@@ -45,6 +45,26 @@ struct KindCount {
     not_carried: u64,
 }
 
+/// Returns the label for a record kind or a verdict. Scripts rely on the values in JSON output, so those keep their
+/// earlier wording.
+pub(super) fn label_for(value: &str) -> &str {
+    match value {
+        "see to this" => "action required",
+        "not carried" => "not imported",
+        "altered" => "changed",
+        "left behind" => "skipped",
+        "person" => "user",
+        "people" => "users",
+        "rules of use" => "acceptable use policy",
+        "identity managers" => "identity sources",
+        "owners of clients" => "client owners",
+        "approvals" => "consents",
+        "roles of applications" => "application roles",
+        "holders of roles" => "role assignments",
+        other => other,
+    }
+}
+
 /// The counts by kind, and a line for every row that was skipped or changed.
 #[derive(Default)]
 pub(crate) struct ImportReport {
@@ -101,11 +121,38 @@ impl ImportReport {
         for line in rows("lines", &["verdict", "place", "what", "why"]) {
             let [verdict, location, label, reason] = line.as_slice() else { continue };
             let identifiers = [location, label].into_iter().filter(|text| !["", "-"].contains(&text.as_str()));
-            out.extend([verdict, ": ", &identifiers.cloned().collect::<Vec<_>>().join(", "), ": ", reason, "\n"]);
+            out.extend([
+                label_for(verdict),
+                ": ",
+                &identifiers.cloned().collect::<Vec<_>>().join(", "),
+                ": ",
+                reason,
+                "\n",
+            ]);
         }
-        let carried = if crate::table::is_true(report, "dry_run") { "WOULD BE CARRIED" } else { "CARRIED" };
-        let counts = rows("counts", &["kind", "carried", "there", "kept", "not_carried"]);
+        let imported = if crate::table::is_true(report, "dry_run") { "WOULD BE IMPORTED" } else { "IMPORTED" };
+        let mut counts = rows("counts", &["kind", "carried", "there", "kept", "not_carried"]);
+        for kind in counts.iter_mut().filter_map(|row| row.first_mut()) {
+            *kind = label_for(kind).to_owned();
+        }
         out.push_str(if out.is_empty() { "" } else { "\n" });
-        out + &render_columns(&["KIND", carried, "ALREADY PRESENT", "KEPT UNCHANGED", "REFUSED"], &counts)
+        out + &render_columns(&["KIND", imported, "ALREADY PRESENT", "KEPT UNCHANGED", "NOT IMPORTED"], &counts)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn table_has_its_own_labels_and_json_keeps_its_values() {
+        let mut report = ImportReport::default();
+        report.add_line(RowVerdict::NotCarried, "line 3", "ben", "no email");
+        report.count_record("people", ImportStatus::Carried);
+        let json = report.sort_and_serialize(false);
+        assert_eq!(json["lines"][0]["verdict"], "not carried");
+        assert_eq!(json["counts"][0]["kind"], "people");
+        let table = ImportReport::render(&json);
+        assert!(table.starts_with("not imported: line 3, ben: no email\n") && table.contains("\nusers  1 "), "{table}");
     }
 }

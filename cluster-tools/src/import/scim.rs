@@ -6,17 +6,17 @@ use std::path::PathBuf;
 use clap::Args;
 use reqwest::{Client, Url};
 use serde_json::{Value, json};
-use woad_admin_api::import::{ImportedGroup, ImportedUser, ImportRecordKind};
+use woad_admin_api::import::{ImportRecordKind, ImportedGroup, ImportedUser};
 use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, SshKey};
 
 use super::plan::{RowRef, is_uuid};
 use super::{ImportPlan, RowVerdict};
 use crate::error::CliError;
+use crate::external_http;
 use crate::import::records::Progress;
 use crate::input;
 use crate::output::print_note;
 use crate::table::array_field;
-use crate::external_http;
 
 const ENTERPRISE_SCHEMA: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
 const INDIGO_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
@@ -39,7 +39,9 @@ pub(crate) struct ImportScimArgs {
 
 /// Returns an attribute. Attribute names are case-insensitive (RFC 7643 §2.1).
 fn get_attribute<'a>(object: &'a Value, name: &str) -> &'a Value {
-    let attribute = object.as_object().and_then(|resources| resources.iter().find(|(candidate, _)| candidate.eq_ignore_ascii_case(name)));
+    let attribute = object
+        .as_object()
+        .and_then(|resources| resources.iter().find(|(candidate, _)| candidate.eq_ignore_ascii_case(name)));
     attribute.map_or(&Value::Null, |(_, value)| value)
 }
 
@@ -59,12 +61,18 @@ fn get_bool(object: &Value, name: &str) -> Option<bool> {
 fn get_timestamp_ms(object: &Value, name: &str) -> Option<u64> {
     let ms = |timestamp: jiff::Timestamp| u64::try_from(timestamp.as_millisecond()).ok();
     // An invalid time is treated as one in the past.
-    Some(get_str(object, name)).filter(|text| !text.is_empty()).map(|text| text.parse().ok().and_then(ms).unwrap_or(1).max(1))
+    Some(get_str(object, name))
+        .filter(|text| !text.is_empty())
+        .map(|text| text.parse().ok().and_then(ms).unwrap_or(1).max(1))
 }
 
 /// Fetches all resources of a type. Fails if the server returns fewer than it counts, because users would otherwise be
 /// omitted silently.
-async fn fetch_all(client: &Client, (args, token): (&ImportScimArgs, &str), kind: &'static str) -> Result<Vec<Value>, CliError> {
+async fn fetch_all(
+    client: &Client,
+    (args, token): (&ImportScimArgs, &str),
+    kind: &'static str,
+) -> Result<Vec<Value>, CliError> {
     let (mut resources, mut ids, progress) = (Vec::new(), BTreeSet::new(), Progress::new(print_note));
     let (address, mut start) = (format!("{}/{kind}", args.from.as_str().trim_end_matches('/')), 1);
     progress.begin(kind, None);
@@ -84,14 +92,17 @@ async fn fetch_all(client: &Client, (args, token): (&ImportScimArgs, &str), kind
         };
         let before = resources.len();
         start += iter_array(&page, "Resources").count();
-        resources.extend(iter_array(&page, "Resources").filter(|item| ids.insert(get_str(item, "id").to_owned())).cloned());
+        resources
+            .extend(iter_array(&page, "Resources").filter(|item| ids.insert(get_str(item, "id").to_owned())).cloned());
         progress.advance((resources.len() - before) as u64);
         if resources.len() as u64 >= total {
             progress.end();
             return Ok(resources);
         }
         if resources.len() == before {
-            return Err(CliError::Aborted(format!("{address} reports {total} resources but returned {before}; nothing was written")));
+            return Err(CliError::Aborted(format!(
+                "{address} reports {total} resources but returned {before}; nothing was written"
+            )));
         }
     }
 }
@@ -99,17 +110,27 @@ async fn fetch_all(client: &Client, (args, token): (&ImportScimArgs, &str), kind
 /// Maps each entry of a multi-valued attribute, renaming the given sub-attributes to Woad's field names.
 fn map_entries(object: &Value, name: &str, mapping: &[(&str, &str)]) -> Value {
     let entry = |item: &Value| {
-        let mut entry: serde_json::Map<_, _> =
-            mapping.iter().map(|(target_name, source_name)| ((*target_name).to_owned(), get_str(item, source_name).into())).collect();
-        entry.extend(get_bool(item, "primary").filter(|is_primary| *is_primary).map(|is_primary| ("primary".to_owned(), is_primary.into())));
+        let mut entry: serde_json::Map<_, _> = mapping
+            .iter()
+            .map(|(target_name, source_name)| ((*target_name).to_owned(), get_str(item, source_name).into()))
+            .collect();
+        entry.extend(
+            get_bool(item, "primary")
+                .filter(|is_primary| *is_primary)
+                .map(|is_primary| ("primary".to_owned(), is_primary.into())),
+        );
         Value::Object(entry)
     };
     iter_array(object, name).map(entry).collect()
 }
 
 fn map_fields(user: &Value) -> Value {
-    let (name, enterprise, indigo, id) =
-        (get_attribute(user, "name"), get_attribute(user, ENTERPRISE_SCHEMA), get_attribute(user, INDIGO_SCHEMA), get_str(user, "id"));
+    let (name, enterprise, indigo, id) = (
+        get_attribute(user, "name"),
+        get_attribute(user, ENTERPRISE_SCHEMA),
+        get_attribute(user, INDIGO_SCHEMA),
+        get_str(user, "id"),
+    );
     let multi_valued = |name| map_entries(user, name, &[("value", "value"), ("kind", "type")]);
     let address = [
         ("formatted", "formatted"),
@@ -166,12 +187,20 @@ fn add_identities(plan: &mut ImportPlan, row_ref: RowRef<'_>, key: &str, indigo:
         plan.add_linked_account(
             row_ref,
             key,
-            LinkedAccount { kind: ProviderProtocol::Oidc, issuer: owned(item, "issuer"), subject: owned(item, "subject") },
+            LinkedAccount {
+                kind: ProviderProtocol::Oidc,
+                issuer: owned(item, "issuer"),
+                subject: owned(item, "subject"),
+            },
         );
     }
     for item in iter_array(indigo, "samlIds") {
         let subject = format!("{}:{}", get_str(item, "attributeId"), get_str(item, "userId"));
-        plan.add_linked_account(row_ref, key, LinkedAccount { kind: ProviderProtocol::Saml, issuer: owned(item, "idpId"), subject });
+        plan.add_linked_account(
+            row_ref,
+            key,
+            LinkedAccount { kind: ProviderProtocol::Saml, issuer: owned(item, "idpId"), subject },
+        );
     }
 }
 
@@ -184,9 +213,13 @@ fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &st
     };
     for group in resources {
         let (full, id) = (path(group), get_str(group, "id"));
-        let ancestor =
-            full.match_indices('/').filter_map(|(timestamp, _)| full.get(..timestamp)).filter(|ancestor| !by_path.contains_key(ancestor));
-        for (name, own_id, id) in ancestor.map(|ancestor| (ancestor, key_of(ancestor), "")).chain([(full, key("group", id), id)]) {
+        let ancestor = full
+            .match_indices('/')
+            .filter_map(|(timestamp, _)| full.get(..timestamp))
+            .filter(|ancestor| !by_path.contains_key(ancestor));
+        for (name, own_id, id) in
+            ancestor.map(|ancestor| (ancestor, key_of(ancestor), "")).chain([(full, key("group", id), id)])
+        {
             let (parent, leaf) =
                 name.rsplit_once('/').map_or((None, name), |(parent, leaf)| (Some(key_of(parent)), leaf));
             let former = ImportedGroup {
@@ -207,9 +240,12 @@ fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &st
 /// # Errors
 /// When the server does not return all of them.
 pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliError> {
-    let (client, token) = (external_http::build_client(args.server_ca_file.as_deref(), None)?, input::read_text(&args.bearer_file)?);
-    let (users, group_resources) =
-        (fetch_all(&client, (args, token.trim()), "Users").await?, fetch_all(&client, (args, token.trim()), "Groups").await?);
+    let (client, token) =
+        (external_http::build_client(args.server_ca_file.as_deref(), None)?, input::read_text(&args.bearer_file)?);
+    let (users, group_resources) = (
+        fetch_all(&client, (args, token.trim()), "Users").await?,
+        fetch_all(&client, (args, token.trim()), "Groups").await?,
+    );
     // IDs that are not UUIDs are unique only within one server.
     let key =
         |kind: &str, id: &str| if is_uuid(id) { format!("{kind}:{id}") } else { format!("{kind}:{} {id}", args.from) };

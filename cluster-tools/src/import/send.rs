@@ -3,10 +3,13 @@
 use std::collections::BTreeSet;
 
 use futures::{StreamExt as _, stream};
-use woad_admin_api::import::{IMPORT, ImportRecordsResponse, ImportRecordsRequest, MAX_BATCH_SIZE, ImportOutcome, ImportStatus, ImportRecordKind};
+use woad_admin_api::import::{
+    IMPORT, ImportOutcome, ImportRecordKind, ImportRecordsRequest, ImportRecordsResponse, ImportStatus, MAX_BATCH_SIZE,
+};
 
 use super::ImportPlan;
-use super::plan::{PlanItem, ImportStage};
+use super::plan::{ImportStage, PlanItem};
+use super::report::label_for;
 use super::report::{ImportReport, RowVerdict};
 use crate::admin::{AdminClient, ApiCall};
 use crate::error::CliError;
@@ -41,7 +44,7 @@ impl PlanSender<'_> {
         // In a dry run, the keys of the records that would exist by now.
         let mut planned = BTreeSet::new();
         for (stage, items) in &plan.stages {
-            self.progress.begin(stage.kind, Some(items.len() as u64));
+            self.progress.begin(label_for(stage.kind), Some(items.len() as u64));
             let results = self.send_stage(*stage, items, &mut planned, &mut plan.report).await;
             self.progress.end();
             results?;
@@ -56,8 +59,9 @@ impl PlanSender<'_> {
         planned: &mut BTreeSet<String>,
         report: &mut ImportReport,
     ) -> Result<(), CliError> {
-        let batches =
-            items.chunk_by(|previous, next| !needs_password_hashing(previous) && !needs_password_hashing(next)).flat_map(|run| run.chunks(MAX_BATCH_SIZE));
+        let batches = items
+            .chunk_by(|previous, next| !needs_password_hashing(previous) && !needs_password_hashing(next))
+            .flat_map(|run| run.chunks(MAX_BATCH_SIZE));
         let results = stream::iter(batches).map(|items| async move { (items, self.send_batch(items).await) });
         let mut results = results.buffer_unordered(if stage.sequential { 1 } else { self.concurrency });
         while let Some((items, outcomes)) = results.next().await {
@@ -67,7 +71,8 @@ impl PlanSender<'_> {
                     if planned.contains(&key) {
                         state = ImportStatus::Carried;
                     } else {
-                        notes.push(format!("its {} was not carried", key.split(':').next().unwrap_or_default()));
+                        let kind = label_for(key.split(':').next().unwrap_or_default());
+                        notes.push(format!("its {kind} was not imported"));
                     }
                 }
                 if self.dry_run && !matches!(state, ImportStatus::Refused | ImportStatus::Lacks) {
@@ -103,10 +108,13 @@ impl PlanSender<'_> {
     }
 
     async fn send_request(&self, items: &[PlanItem]) -> Result<Vec<ImportOutcome>, CliError> {
-        let body =
-            ImportRecordsRequest { records: items.iter().map(|item| item.record.clone()).collect(), dry_run: self.dry_run };
+        let body = ImportRecordsRequest {
+            records: items.iter().map(|item| item.record.clone()).collect(),
+            dry_run: self.dry_run,
+        };
         let response = self.admin.call_with_retries(|| ApiCall::with_body(&IMPORT, &[self.realm], &body)).await?;
-        let response: ImportRecordsResponse = serde_json::from_value(response).map_err(|_| CliError::InvalidResponse)?;
+        let response: ImportRecordsResponse =
+            serde_json::from_value(response).map_err(|_| CliError::InvalidResponse)?;
         Some(response.outcomes).filter(|outcomes| outcomes.len() == items.len()).ok_or(CliError::InvalidResponse)
     }
 }
@@ -115,7 +123,9 @@ fn choose_verdict(item: &PlanItem, state: ImportStatus, note: &str) -> RowVerdic
     match (state, &item.record.thing) {
         (ImportStatus::Refused | ImportStatus::Lacks, _) => RowVerdict::NotCarried,
         (ImportStatus::Differs, _) => RowVerdict::Kept,
-        (_, ImportRecordKind::Person(user)) if user.known_password.is_some() && note.starts_with("without password") => {
+        (_, ImportRecordKind::Person(user))
+            if user.known_password.is_some() && note.starts_with("without password") =>
+        {
             RowVerdict::Urgent
         }
         (ImportStatus::Carried | ImportStatus::There, _) => RowVerdict::Altered,

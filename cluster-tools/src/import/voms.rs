@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_admin_api::import::{ImportedRegistration, ImportedUser, ImportRecordKind};
 use woad_admin_api::aup::SetAupRequest;
+use woad_admin_api::import::{ImportRecordKind, ImportedRegistration, ImportedUser};
 use woad_admin_api::user::Certificate;
 
-use super::dump::{DatabaseDump, DumpArgs, RowIndex, DumpRow, SourceSchema};
+use super::dump::{DatabaseDump, DumpArgs, DumpRow, RowIndex, SourceSchema};
 use super::plan::parse_typed;
 use super::{ImportPlan, RowVerdict};
 use crate::error::CliError;
@@ -117,7 +117,8 @@ impl<'a> VomsDatabase<'a> {
 }
 
 fn add_groups(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
-    let (group_attributes, role_attributes) = (vo.dump.index_by("group_attrs", "g_id"), vo.dump.index_by("role_attrs", "g_id"));
+    let (group_attributes, role_attributes) =
+        (vo.dump.index_by("group_attrs", "g_id"), vo.dump.index_by("role_attrs", "g_id"));
     let plain_groups = vo.dump.rows("groups").map(|row| (row.text("gid"), ""));
     let held_roles: BTreeSet<_> =
         vo.dump.rows("m").map(|row| (row.text("gid"), row.text("rid"))).filter(|(_, role)| !role.is_empty()).collect();
@@ -127,7 +128,8 @@ fn add_groups(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
         let (parent_path, leaf) = fqan.rsplit_once('/').unwrap_or_default();
         let (name, row_ref) = (leaf.strip_prefix("Role=").unwrap_or(leaf), (&*row.location("gid"), fqan.as_str()));
         let own_attributes = if role.is_empty() { &group_attributes } else { &role_attributes };
-        let attributes = vo.map_attributes(own_attributes.find_all(row_id).iter().copied().filter(|row| row.text("r_id") == role));
+        let attributes =
+            vo.map_attributes(own_attributes.find_all(row_id).iter().copied().filter(|row| row.text("r_id") == role));
         if !attributes.is_empty() {
             let reason = if role.is_empty() {
                 "its generic attributes are copied to the current members, and do not follow later membership changes"
@@ -147,18 +149,25 @@ fn add_groups(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
             continue;
         }
         match parse_typed(group) {
-            Ok(group) => plan.add_at_depth(fqan.matches('/').count(), row_ref, group_key(&fqan), ImportRecordKind::Group(group)),
+            Ok(group) => {
+                plan.add_at_depth(fqan.matches('/').count(), row_ref, group_key(&fqan), ImportRecordKind::Group(group))
+            }
             Err(reason) => plan.reject(row_ref, reason),
         }
     }
-    let unassigned = vo.dump.rows("role_attrs").filter(|row| !held_roles.contains(&(row.text("g_id"), row.text("r_id"))));
+    let unassigned =
+        vo.dump.rows("role_attrs").filter(|row| !held_roles.contains(&(row.text("g_id"), row.text("r_id"))));
     plan.skip_rows("role_attrs", unassigned.count(), "no user holds these roles");
     let mut memberships: Vec<_> = vo.dump.rows("m").collect();
     memberships.sort_by_key(|row| row.number("userid"));
     for row in memberships {
         let fqan = vo.fqan(row.text("gid"), row.text("rid")).unwrap_or_default();
         let row_label = format!("{}: {fqan}", vo.user_label(row.text("userid")));
-        plan.add_membership((&row.location("mapping_id"), &row_label), &vo.user_key(row.text("userid")), &group_key(&fqan));
+        plan.add_membership(
+            (&row.location("mapping_id"), &row_label),
+            &vo.user_key(row.text("userid")),
+            &group_key(&fqan),
+        );
     }
 }
 
@@ -172,23 +181,32 @@ fn add_aup<'a>(plan: &mut ImportPlan, vo: &VomsDatabase<'a>) -> Option<&'a str> 
         .and_then(|aup| u32::try_from(aup.number("reacceptanceperiod")?).ok());
     let (url, text) = (version.text("url").to_owned(), version.text("text").to_owned());
     let aup_body = SetAupRequest { url: Some(url), text: Some(text), validity_days: days, ..SetAupRequest::default() };
-    let data = ImportRecordKind::Rules { rules: aup_body, since_ms: version.timestamp_ms("lastforcedreacceptancetime") };
+    let data =
+        ImportRecordKind::Rules { rules: aup_body, since_ms: version.timestamp_ms("lastforcedreacceptancetime") };
     plan.add_record((&version.location("id"), "the acceptable use policy"), format!("rules:voms:{}", vo.name), data);
     Some(version.text("id"))
 }
 
-fn add_users(plan: &mut ImportPlan, vo: &VomsDatabase<'_>, args: &ImportVomsArgs, users_by_label: &BTreeMap<(String, String), String>) {
+fn add_users(
+    plan: &mut ImportPlan,
+    vo: &VomsDatabase<'_>,
+    args: &ImportVomsArgs,
+    users_by_label: &BTreeMap<(String, String), String>,
+) {
     let version = add_aup(plan, vo);
-    let (signatures, certificates) = (vo.dump.index_by("aup_acc_record", "usr_id"), vo.dump.index_by("certificate", "usr_id"));
+    let (signatures, certificates) =
+        (vo.dump.index_by("aup_acc_record", "usr_id"), vo.dump.index_by("certificate", "usr_id"));
     let (attributes, label) = (vo.dump.index_by("usr_attrs", "u_id"), format!("voms.{}.id", vo.name));
     let (memberships, group_attributes) = (vo.dump.index_by("m", "userid"), vo.dump.index_by("group_attrs", "g_id"));
     for row in vo.dump.rows("usr") {
         let (row_id, own_attributes) = (row.text("userid"), attributes.find_all(row.text("userid")));
-        let preferred_name = own_attributes.iter().find(|entry| Some(vo.attribute_name(**entry)) == args.user_name_attribute.as_deref());
+        let preferred_name =
+            own_attributes.iter().find(|entry| Some(vo.attribute_name(**entry)) == args.user_name_attribute.as_deref());
         let preferred_name = preferred_name.map(|entry| entry.text("a_value")).filter(|name| !name.is_empty());
         // Attribute certificates contain only the user's own attributes, each name once.
         let (groups, mut names) = (memberships.column_values(row_id, "gid"), BTreeSet::new());
-        let rows = own_attributes.iter().chain(groups.iter().flat_map(|group| group_attributes.find_all(group))).copied();
+        let rows =
+            own_attributes.iter().chain(groups.iter().flat_map(|group| group_attributes.find_all(group))).copied();
         let attributes = vo.map_attributes(rows.filter(|entry| names.insert(entry.text("a_id"))));
         let mut labels = vec![json!({ "name": label, "value": row_id })];
         for (prefix, name, column) in
@@ -211,7 +229,10 @@ fn add_users(plan: &mut ImportPlan, vo: &VomsDatabase<'_>, args: &ImportVomsArgs
             .find_all(row_id)
             .iter()
             .filter(|entry| Some(entry.text("aup_version_id")) == version && entry.flag("valid") != Some(false));
-        let user_certificates = certificates.find_all(row_id).iter().filter(|entry| !entry.is_true("suspended") || row.is_true("suspended"));
+        let user_certificates = certificates
+            .find_all(row_id)
+            .iter()
+            .filter(|entry| !entry.is_true("suspended") || row.is_true("suspended"));
         let extra = ImportedUser {
             created_ms: row.timestamp_ms("creation_time"),
             signed_ms: signed.map(|entry| entry.timestamp_ms("last_acceptance_date")).max().unwrap_or_default(),
@@ -251,10 +272,13 @@ fn add_administrators(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
             .push(row.text("userid"));
     }
     for admin in vo.dump.rows("admins").filter(|admin| !admin.text("dn").starts_with(SYSTEM_ADMIN_PREFIX)) {
-        let (row_ref, rows) = ((&*admin.location("adminid"), admin.text("dn")), permissions.find_all(admin.text("adminid")));
-        let is_full =
-            |permission: &&DumpRow<'_>| permission.number("permissions").is_some_and(|mask| mask & ALL_PERMISSIONS == ALL_PERMISSIONS);
-        let full_access = rows.iter().filter(is_full).filter_map(|permission| acls.find_first(permission.text("acl_id")));
+        let (row_ref, rows) =
+            ((&*admin.location("adminid"), admin.text("dn")), permissions.find_all(admin.text("adminid")));
+        let is_full = |permission: &&DumpRow<'_>| {
+            permission.number("permissions").is_some_and(|mask| mask & ALL_PERMISSIONS == ALL_PERMISSIONS)
+        };
+        let full_access =
+            rows.iter().filter(is_full).filter_map(|permission| acls.find_first(permission.text("acl_id")));
         let full_access = full_access.filter(|list| list.text("role_id").is_empty() && !list.is_true("defaultacl"));
         let groups: BTreeSet<String> = full_access.filter_map(|list| vo.fqan(list.text("group_id"), "")).collect();
         let users = holders
@@ -292,7 +316,8 @@ fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
         let text = |column| requester.map_or("", |requester| requester.text(column));
         let (location, key) = (row.location("request_id"), format!("request:voms:{}:{id}", vo.name));
         let row_ref = (location.as_str(), text("certificatesubject"));
-        let role_fqan = roles.find_first(id).map(|entry| format!("{}/Role={}", entry.text("groupname"), entry.text("rolename")));
+        let role_fqan =
+            roles.find_first(id).map(|entry| format!("{}/Role={}", entry.text("groupname"), entry.text("rolename")));
         let group = groups.find_first(id).map(|entry| entry.text("groupname").to_owned()).or(role_fqan);
         if let Some((group, user)) = group.zip(vo.find_holder(row_ref.1, text("certificateissuer"))) {
             plan.add_record(
@@ -321,8 +346,11 @@ fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
             };
             plan.add_record(row_ref, key, ImportRecordKind::Application(Box::new(registration)));
         } else {
-            plan.reject(row_ref, "only confirmed registration requests, and members' requests for groups and roles, \
-                are imported: it must be submitted again");
+            plan.reject(
+                row_ref,
+                "only confirmed registration requests, and members' requests for groups and roles, \
+                are imported: it must be submitted again",
+            );
         }
     }
 }
@@ -331,7 +359,10 @@ fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
 ///
 /// # Errors
 /// When the dump can't be read, or is not from VOMS Admin.
-pub(crate) fn build_plan(args: &ImportVomsArgs, users_by_label: &BTreeMap<(String, String), String>) -> Result<ImportPlan, CliError> {
+pub(crate) fn build_plan(
+    args: &ImportVomsArgs,
+    users_by_label: &BTreeMap<(String, String), String>,
+) -> Result<ImportPlan, CliError> {
     let dump = &args.dump.read(&SCHEMA)?;
     let root = dump.rows("groups").find_map(|row| row.text("dn").strip_prefix('/').filter(|name| !name.contains('/')));
     let name = root.filter(|_| dump.count_rows("usr") != 0);
@@ -352,10 +383,14 @@ pub(crate) fn build_plan(args: &ImportVomsArgs, users_by_label: &BTreeMap<(Strin
     add_groups(&mut plan, &vo);
     add_administrators(&mut plan, &vo);
     add_requests(&mut plan, &vo);
-    for (name, table) in dump.tables.iter().filter(|(name, _)| !IMPORTED_TABLES.split(' ').any(|imported| imported == *name)) {
+    for (name, table) in
+        dump.tables.iter().filter(|(name, _)| !IMPORTED_TABLES.split(' ').any(|imported| imported == *name))
+    {
         let reason = match name.as_str() {
             "audit_event" | "audit_event_data" => "keep the dump for as long as you must retain these audit events",
-            "managers" | "managers_groups" => "these addresses received email about a group; in Woad, the group's managers do",
+            "managers" | "managers_groups" => {
+                "these addresses received email about a group; in Woad, the group's managers do"
+            }
             _ => "the old server's own bookkeeping",
         };
         plan.skip_rows(name, table.total_rows, reason);

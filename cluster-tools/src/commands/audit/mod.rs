@@ -1,8 +1,8 @@
 //! `woadctl audit`: lists, exports, verifies and prunes audit chains.
 
-mod view;
 mod search;
 mod verify;
+mod view;
 
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
@@ -12,7 +12,8 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
 use woad_admin_api::cluster::{
-    ERASE_EVENT, ERASE_REALM_EVENT, EVENTS, REALM_EVENTS, SET_EVENT_RETENTION, SET_REALM_EVENT_RETENTION, SetRetentionRequest,
+    ERASE_EVENT, ERASE_REALM_EVENT, EVENTS, REALM_EVENTS, SET_EVENT_RETENTION, SET_REALM_EVENT_RETENTION,
+    SetRetentionRequest,
 };
 use woad_admin_api::duration::parse_duration;
 
@@ -46,7 +47,7 @@ pub(crate) enum AuditCommand {
 /// Selects an audit chain.
 #[derive(Args, Clone)]
 pub(crate) struct AuditChainArgs {
-    /// Realm ID. Default: the cluster's own chain; `WOAD_REALM` is ignored here.
+    /// Realm ID, which can also be the first argument. Default: the cluster's own audit log; `WOAD_REALM` is ignored here.
     #[arg(long, value_name = "REALM")]
     realm: Option<String>,
 }
@@ -86,7 +87,7 @@ pub(crate) struct RetainAuditArgs {
     #[command(flatten)]
     chain: AuditChainArgs,
     /// Prune events older than this, such as 365d, leaving a signed checkpoint. A number without a unit means days.
-    #[arg(long, alias = "days", value_name = "TIME", value_parser = parse_whole_days)]
+    #[arg(long, alias = "days", value_name = "DURATION", value_parser = parse_whole_days)]
     keep_for: Option<u32>,
     /// Keep all events. This is the default.
     #[arg(long)]
@@ -202,7 +203,8 @@ async fn set_retention(operator: &OperatorContext, args: RetainAuditArgs) -> Res
 async fn erase(operator: &OperatorContext, args: EraseAuditArgs) -> Result<(), CliError> {
     let number = args.number;
     let question = format!("Erase the content of event {number}? It cannot be restored.");
-    let lookup = args.chain.build_call(&EVENTS, &REALM_EVENTS, &[]).query("from", &number.to_string()).query("count", "1");
+    let lookup =
+        args.chain.build_call(&EVENTS, &REALM_EVENTS, &[]).query("from", &number.to_string()).query("count", "1");
     let is_target = |event: &Value| event.get("number").and_then(Value::as_u64) == Some(number);
     let label = (&*format!("event {number} in this chain"), "audit list");
     operator.confirm_listed(&args.confirmation, (lookup, "events"), is_target, label, &question).await?;

@@ -4,10 +4,10 @@ use clap::Args;
 use serde_json::{Value, json};
 use woad_admin_api::cluster::{SEARCH_EVENTS, SEARCH_REALM_EVENTS};
 
-use super::{AuditChainArgs, OperatorContext, MAX_PAGE_SIZE, view};
+use super::{AuditChainArgs, MAX_PAGE_SIZE, OperatorContext, view};
 use crate::error::CliError;
-use crate::timestamp::{EpochMillis, parse_since, parse_until};
 use crate::output::print_note;
+use crate::timestamp::{EpochMillis, parse_since, parse_until};
 
 /// Event filters. An event must match all of them.
 #[derive(Args)]
@@ -17,7 +17,7 @@ pub(super) struct SearchAuditArgs {
     #[arg(long, alias = "person", value_name = "USER", requires = "realm")]
     user: Option<String>,
     /// Only events caused by this actor: a user name, a client ID, an operator as shown in the list, or `system`.
-    #[arg(long, value_name = "WHO")]
+    #[arg(long, value_name = "ACTOR")]
     actor: Option<String>,
     /// Only events with this name, such as `user.suspend`, or with this prefix, such as `user.`
     #[arg(long, value_name = "EVENT")]
@@ -58,7 +58,12 @@ impl SearchAuditArgs {
 }
 
 /// Prints the latest matching events, oldest first like every list of events.
-pub(crate) async fn run(operator: &OperatorContext, chain: &AuditChainArgs, args: &SearchAuditArgs, limit: u64) -> Result<(), CliError> {
+pub(crate) async fn run(
+    operator: &OperatorContext,
+    chain: &AuditChainArgs,
+    args: &SearchAuditArgs,
+    limit: u64,
+) -> Result<(), CliError> {
     let (mut matched, mut before): (Vec<Value>, _) = (Vec::new(), args.before);
     // A node scans only a few thousand events per request, so an empty page does not mean that there are no matches.
     loop {
@@ -67,7 +72,9 @@ pub(crate) async fn run(operator: &OperatorContext, chain: &AuditChainArgs, args
         let call = before.iter().fold(call, |call, before| call.query("before", &before.to_string()));
         let remaining = limit - matched.len() as u64;
         let mut response = operator.call(call.query("count", &remaining.min(MAX_PAGE_SIZE).to_string())).await?;
-        let Some(Value::Array(events)) = response.get_mut("events").map(Value::take) else { return Err(CliError::InvalidResponse) };
+        let Some(Value::Array(events)) = response.get_mut("events").map(Value::take) else {
+            return Err(CliError::InvalidResponse);
+        };
         matched.extend(events);
         before = response.get("next").and_then(Value::as_u64);
         if before.is_none() || matched.len() as u64 >= limit {

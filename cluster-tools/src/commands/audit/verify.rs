@@ -7,7 +7,7 @@ use clap::Args;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::{AuditChainArgs, OperatorContext, MAX_PAGE_SIZE};
+use super::{AuditChainArgs, MAX_PAGE_SIZE, OperatorContext};
 use crate::audit_chain::{ChainAnchors, ChainEnd, ChainRecord, ChainVerifier};
 use crate::error::CliError;
 use crate::input;
@@ -48,13 +48,15 @@ impl<'a> ChainReader<'a> {
     pub(super) async fn next_page(&mut self) -> Result<Option<Vec<ExportLine>>, CliError> {
         let Some(from) = self.next else { return Ok(None) };
         let page = self.chain.fetch_page(self.operator, from, MAX_PAGE_SIZE).await?;
-        let records: Vec<ChainRecord> =
-            serde_json::from_value(page.get("events").cloned().unwrap_or_default()).map_err(|_| CliError::InvalidResponse)?;
+        let records: Vec<ChainRecord> = serde_json::from_value(page.get("events").cloned().unwrap_or_default())
+            .map_err(|_| CliError::InvalidResponse)?;
         let end: ChainEnd = serde_json::from_value(page.clone()).map_err(|_| CliError::InvalidResponse)?;
         let mut parts = Vec::new();
         if !self.started {
             self.started = true;
-            parts.push(ExportLine::Anchors(serde_json::from_value(page.clone()).map_err(|_| CliError::InvalidResponse)?));
+            parts.push(ExportLine::Anchors(
+                serde_json::from_value(page.clone()).map_err(|_| CliError::InvalidResponse)?,
+            ));
         }
         let last = records.last().map(|record| record.number);
         parts.extend(records.into_iter().map(ExportLine::Record));
@@ -72,9 +74,13 @@ struct ChainVerification(Option<ChainVerifier>);
 
 impl ChainVerification {
     fn verify_line(&mut self, part: ExportLine) -> Result<(), CliError> {
-        let broken = |broken: crate::audit_chain::ChainError| CliError::ReplicaMismatch(format!("the chain is broken: {broken}"));
+        let broken = |broken: crate::audit_chain::ChainError| {
+            CliError::ReplicaMismatch(format!("the chain is broken: {broken}"))
+        };
         match (part, &mut self.0) {
-            (ExportLine::Anchors(anchors), slot @ None) => *slot = Some(ChainVerifier::start(&anchors).map_err(broken)?),
+            (ExportLine::Anchors(anchors), slot @ None) => {
+                *slot = Some(ChainVerifier::start(&anchors).map_err(broken)?)
+            }
             (ExportLine::Record(record), Some(verifier)) => verifier.verify_record(&record).map_err(broken)?,
             (ExportLine::End(end), Some(verifier)) => verifier.verify_end(&end).map_err(broken)?,
             _ => return Err(CliError::Usage("the lines are not in the order of an exported chain".to_owned())),

@@ -3,8 +3,8 @@
 use serde_json::Value;
 
 use crate::commands::OperatorContext;
-use crate::commands::names::{ObjectKind, NameCache};
-use crate::table::{format_cell, render_columns, array_field};
+use crate::commands::names::{NameCache, ObjectKind};
+use crate::table::{array_field, format_cell, render_columns};
 
 /// Returns the kind of an event's object, from the first part of the event name.
 fn object_kind(event_name: &str) -> ObjectKind {
@@ -57,7 +57,13 @@ fn render_row(record: &Value, names: &NameCache, is_wide: bool) -> Vec<String> {
         Some(user) => format!("{}: {}", names.name_or_id(&object), names.name_or_id(user)),
         None => names.name_or_id(&object).to_owned(),
     };
-    let mut row = vec![format_cell(record, "number"), format_cell(record, "at_ms"), actor_label, cell_or_fallback(event, "what", "action"), object_label];
+    let mut row = vec![
+        format_cell(record, "number"),
+        format_cell(record, "at_ms"),
+        actor_label,
+        cell_or_fallback(event, "what", "action"),
+        object_label,
+    ];
     if is_wide {
         row.extend([format_cell(event, "address"), object, cell_or_fallback(event, "changes", "detail")]);
     }
@@ -66,6 +72,6 @@ fn render_row(record: &Value, names: &NameCache, is_wide: bool) -> Vec<String> {
 
 pub(super) fn render_table(page: &Value, names: &NameCache, is_wide: bool) -> String {
     let rows: Vec<_> = array_field(page, "events").iter().map(|record| render_row(record, names, is_wide)).collect();
-    let headings = ["NUMBER", "AT", "WHO", "WHAT", "ON", "FROM", "ID", "DETAILS"];
+    let headings = ["NUMBER", "TIME", "ACTOR", "EVENT", "TARGET", "IP ADDRESS", "ID", "DETAILS"];
     render_columns(headings.get(..if is_wide { 8 } else { 5 }).unwrap_or_default(), &rows)
 }

@@ -11,10 +11,10 @@ use serde_json::json;
 use woad_admin_api::backup::{CREATE, CreateBackupRequest};
 use woad_admin_api::cluster::STATUS;
 use woad_backup::stream::{BackupFrame, FrameReader};
-use woad_backup::{TargetAddress, Backup, BackupTarget, BackupUpload};
+use woad_backup::{Backup, BackupTarget, BackupUpload, TargetAddress};
 
 use super::OperatorContext;
-use super::target::{TargetLocation, ObjectStoreArgs, parse_address, backup_error};
+use super::target::{ObjectStoreArgs, TargetLocation, backup_error, parse_address};
 use crate::admin::{AdminClient, ApiCall};
 use crate::error::CliError;
 use crate::import::records::Progress;
@@ -26,7 +26,7 @@ use crate::units;
 pub(crate) struct CreateBackupArgs {
     /// Backup target: a directory on this machine, or `s3://BUCKET/PREFIX`. Default: the target of the cluster's backup
     /// schedule.
-    #[arg(long, value_name = "PLACE", value_parser = parse_address)]
+    #[arg(long, value_name = "TARGET", value_parser = parse_address)]
     to: Option<TargetAddress>,
     /// Create the directory. Without this, a missing directory is treated as an unmounted disk.
     #[arg(long, requires = "to")]
@@ -55,7 +55,8 @@ pub(crate) async fn create_backup(
     let cluster = format_cell(&admin.call(ApiCall::new(&STATUS, &[])).await?, "cluster_id");
     let mut upload = BackupUpload::begin(target, &cluster).await.map_err(backup_error)?;
     let started = Instant::now();
-    let mut frames = FrameReader::new(admin.stream(ApiCall::with_body(&CREATE, &[], &CreateBackupRequest { recipients })).await?);
+    let mut frames =
+        FrameReader::new(admin.stream(ApiCall::with_body(&CREATE, &[], &CreateBackupRequest { recipients })).await?);
     let (mut records, mut manifest) = (0, None);
     while let Some(frame) = frames.next().await.map_err(backup_error)? {
         match frame {
@@ -81,7 +82,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: CreateBackupArgs) -> R
         create_target_dir(path, &operator.admin).map_err(|source| CliError::File { path: path.clone(), source })?;
     }
     let target = location.open()?;
-    let CreatedBackup { backup, records, elapsed } = create_backup(&operator.admin, &target, args.recipients, &Progress::new(print_note)).await?;
+    let CreatedBackup { backup, records, elapsed } =
+        create_backup(&operator.admin, &target, args.recipients, &Progress::new(print_note)).await?;
     let elapsed = elapsed.as_secs_f64();
     let response = json!({ "backup": backup, "place": location.address, "records": records, "seconds": elapsed });
     operator.output.print(&response, |_| render_summary(&backup, &location.address, elapsed))

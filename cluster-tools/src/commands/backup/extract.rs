@@ -13,12 +13,12 @@ use super::OperatorContext;
 use super::extract_warnings::collect_warnings;
 use crate::admin::ApiCall;
 use crate::commands::restore::{CopyOptions, RestoreSourceArgs, with_restored_copy};
+use crate::error::CliError;
 use crate::export::ExportError;
 use crate::export::extract::{DeletedUsers, ExtractSummary, ExtractTarget, extract};
-use crate::error::CliError;
 use crate::output::print_note;
 use crate::private_file;
-use crate::table::{format_cell, array_field};
+use crate::table::{array_field, format_cell};
 use crate::units;
 
 /// The environment variable that holds the default realm.
@@ -39,12 +39,12 @@ pub(crate) struct ExtractBackupArgs {
     /// User to extract, by user name, with their memberships.
     #[arg(long, alias = "person", value_name = "NAME")]
     user: Option<String>,
-    /// Realm ID. Default: the variable `WOAD_REALM`, or the only realm.
+    /// Realm ID, which can also be the first argument. Default: the variable `WOAD_REALM`, or the only realm.
     #[arg(long, value_name = "REALM")]
     realm: Option<String>,
     /// Include members of the group who were deleted after the restore point. They are imported as suspended.
-    #[arg(long, requires = "group")]
-    deleted_people: bool,
+    #[arg(long, alias = "deleted-people", requires = "group")]
+    deleted_users: bool,
     /// Do not reapply this author's later revocations, such as removing the members of a group that has a role. Users
     /// whom the author deleted are restored as active. Can be repeated.
     #[arg(long, value_name = "AUTHOR")]
@@ -75,8 +75,9 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> 
     let options = CopyOptions { leave_out: &args.leave_out, ..CopyOptions::default() };
     let extracted = with_restored_copy(&args.source, options, operator, async |copy| {
         let realm = resolve_realm(&copy.operator, args.realm.as_deref()).await?;
-        let ids = array_field(&copy.report, "deleted_people").iter().filter_map(Value::as_str).map(str::to_owned).collect();
-        let deleted = DeletedUsers { ids: &ids, include: args.deleted_people };
+        let ids =
+            array_field(&copy.report, "deleted_people").iter().filter_map(Value::as_str).map(str::to_owned).collect();
+        let deleted = DeletedUsers { ids: &ids, include: args.deleted_users };
         let mut out: Box<dyn Write + '_> = match &file {
             Some(file) => Box::new(BufWriter::new(file)),
             None => Box::new(io::stdout()),
@@ -85,7 +86,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> 
         let restore_point = copy.report.get("time_ms").and_then(Value::as_u64).unwrap_or_default();
         match extracted.map_err(to_failure) {
             Ok(summary) => {
-                let warnings = collect_warnings(&copy.operator.admin, &copy.report, &realm, args.selection(), &summary).await?;
+                let warnings =
+                    collect_warnings(&copy.operator.admin, &copy.report, &realm, args.selection(), &summary).await?;
                 Ok((summary, warnings, restore_point, is_deleted(&copy.operator, &realm, &args, &ids).await))
             }
             Err(failure) if failure.is_kind("no-such-group") || failure.is_kind("no-such-user") => {
@@ -96,12 +98,13 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> 
     });
     let extracted = extracted.await;
     let flushed = file.as_ref().map_or(Ok(()), std::fs::File::sync_all);
-    let (ExtractSummary { counts: exported, left_out, .. }, warnings, restore_point, was_deleted) = extracted.inspect_err(|_| {
-        if !is_stdout {
-            // The file was created above, and its content is incomplete.
-            let _ = std::fs::remove_file(&args.out);
-        }
-    })?;
+    let (ExtractSummary { counts: exported, left_out, .. }, warnings, restore_point, was_deleted) = extracted
+        .inspect_err(|_| {
+            if !is_stdout {
+                // The file was created above, and its content is incomplete.
+                let _ = std::fs::remove_file(&args.out);
+            }
+        })?;
     flushed.map_err(|error| to_failure(error.into()))?;
     print_note(&format!(
         "{} groups, {} users, {} memberships and {} managers written as of {}; passwords are never included",
@@ -116,7 +119,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> 
     }
     if !left_out.is_empty() {
         print_note(&format!(
-            "{} members were deleted later and are omitted; --deleted-people includes them as suspended",
+            "{} members were deleted later and are omitted; --deleted-users includes them as suspended",
             left_out.len()
         ));
     }
@@ -130,7 +133,12 @@ pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> 
 }
 
 /// Returns whether the selected user was deleted after the restore point.
-async fn is_deleted(operator: &OperatorContext, realm: &str, args: &ExtractBackupArgs, deleted: &BTreeSet<String>) -> bool {
+async fn is_deleted(
+    operator: &OperatorContext,
+    realm: &str,
+    args: &ExtractBackupArgs,
+    deleted: &BTreeSet<String>,
+) -> bool {
     let ExtractTarget::User(name) = args.selection() else { return false };
     let call = ApiCall::new(&woad_admin_api::user::SHOW, &[realm, &crate::admin::format_reference(name)]);
     operator.call(call).await.is_ok_and(|user| deleted.contains(&format_cell(&user, "id")))
@@ -151,13 +159,19 @@ async fn resolve_realm(operator: &OperatorContext, given: Option<&str>) -> Resul
 }
 
 /// Returns the message for an object that does not exist at the restore point, with its deletion time if known.
-async fn not_found_message(operator: &OperatorContext, realm: &str, selection: ExtractTarget<'_>, restore_point: u64) -> String {
+async fn not_found_message(
+    operator: &OperatorContext,
+    realm: &str,
+    selection: ExtractTarget<'_>,
+    restore_point: u64,
+) -> String {
     let restore_point = units::format_timestamp(restore_point).unwrap_or_default();
     let (kind, name) = match selection {
         ExtractTarget::Group(name) => ("group", name),
         ExtractTarget::User(name) => ("person", name),
     };
-    let message = format!("there is no {kind} {name} as of {restore_point}; choose a time before the deletion: --until");
+    let message =
+        format!("there is no {kind} {name} as of {restore_point}; choose a time before the deletion: --until");
     let ExtractTarget::Group(name) = selection else {
         return format!("{message} TIME. An erased user cannot be recovered from any backup");
     };
@@ -178,8 +192,11 @@ async fn not_found_message(operator: &OperatorContext, realm: &str, selection: E
 async fn find_deletion(operator: &OperatorContext, realm: &str, name: &str) -> Result<Option<(u64, u64)>, CliError> {
     let leaf = name.trim_matches('/').rsplit('/').next().unwrap_or_default().to_lowercase();
     let page = |from: u64| {
-        operator
-            .call(ApiCall::new(&REALM_EVENTS, &[realm]).query("from", &from.to_string()).query("count", &PAGE_SIZE.to_string()))
+        operator.call(
+            ApiCall::new(&REALM_EVENTS, &[realm])
+                .query("from", &from.to_string())
+                .query("count", &PAGE_SIZE.to_string()),
+        )
     };
     let count = page(1).await?.get("count").and_then(Value::as_u64).unwrap_or_default();
     let mut end = count;

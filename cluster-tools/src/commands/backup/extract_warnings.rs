@@ -5,13 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use crate::admin::{AdminClient, ApiCall};
-use crate::export::extract::{ExtractSummary, ExtractTarget};
 use crate::error::CliError;
-use crate::table::{format_cell, array_field};
+use crate::export::extract::{ExtractSummary, ExtractTarget};
+use crate::table::{array_field, format_cell};
 
 /// The maximum number of users listed on one line, so that an emptied group does not bury the other warnings.
 const MAX_NAMES: usize = 20;
-const REAPPLIED_HEADING: &str = "these later revocations are applied to the file, unless --leave-out names their author";
+const REAPPLIED_HEADING: &str =
+    "these later revocations are applied to the file, unless --leave-out names their author";
 const NOT_REAPPLIED_HEADING: &str = "these later restrictions are not applied to the file. An import brings back the users, memberships \
     and managers that are missing, and does not change existing ones";
 
@@ -26,8 +27,11 @@ pub(super) async fn collect_warnings(
     let realm = realm.to_ascii_lowercase();
     let kind = if matches!(selection, ExtractTarget::Group(_)) { "group" } else { "user" };
     let omissions = report.get("extract_omissions").and_then(|all| all.get(&realm));
-    let omitted: Vec<&str> =
-        omissions.iter().flat_map(|realm_omissions| array_field(realm_omissions, kind)).filter_map(Value::as_str).collect();
+    let omitted: Vec<&str> = omissions
+        .iter()
+        .flat_map(|realm_omissions| array_field(realm_omissions, kind))
+        .filter_map(Value::as_str)
+        .collect();
     let mut warnings = Vec::new();
     if !omitted.is_empty() {
         warnings.push(format!("not in the file, though the realm has such records: {}", omitted.join(", ")));
@@ -77,7 +81,12 @@ fn affects_file(entry: &Value, selection: ExtractTarget<'_>, file: &ExtractSumma
 
 /// Returns the name to list, marked if the user is not in the file. `None` for a user who was erased, or created after
 /// the restore point.
-async fn find_user_name(copy: &AdminClient, realm: &str, id: &str, file: &ExtractSummary) -> Result<Option<String>, CliError> {
+async fn find_user_name(
+    copy: &AdminClient,
+    realm: &str,
+    id: &str,
+    file: &ExtractSummary,
+) -> Result<Option<String>, CliError> {
     if let Some(name) = file.user_names.get(id) {
         return Ok(Some(name.clone()));
     }

@@ -21,7 +21,8 @@ fn render_table(incarnation: &IncarnationBackups, is_wide: bool) -> String {
     let format_time = |ms| units::format_timestamp(ms).unwrap_or_default();
     let rows = incarnation.backups.iter().map(|backup| {
         let metadata = &backup.manifest.about;
-        let mut row = vec![backup.manifest.name.clone(), format_time(metadata.time_ms), units::format_bytes(backup.sealed_bytes)];
+        let mut row =
+            vec![backup.manifest.name.clone(), format_time(metadata.time_ms), units::format_bytes(backup.sealed_bytes)];
         if is_wide {
             row.extend([metadata.index.to_string(), backup.manifest.key.clone()]);
         }
@@ -45,13 +46,21 @@ fn render_table(incarnation: &IncarnationBackups, is_wide: bool) -> String {
         let _ = writeln!(out, "\n{} is unusable: {}", damaged.name, damaged.why);
     }
     for incomplete in &incarnation.incomplete {
-        let _ = writeln!(out, "\n{} is incomplete, or still being written ({})", incomplete.name, units::format_bytes(incomplete.bytes));
+        let _ = writeln!(
+            out,
+            "\n{} is incomplete, or still being written ({})",
+            incomplete.name,
+            units::format_bytes(incomplete.bytes)
+        );
     }
     if let Some(until) = incarnation.restorable_until() {
         let chain = incarnation.backups.last().map(|newest| incarnation.segments_after(newest.manifest.about.index));
         let segments = chain.map_or(0, |chain| chain.segments.len());
-        let log =
-            if segments == 0 { "no log shipped since the last backup".to_owned() } else { format!("{segments} log segments") };
+        let log = if segments == 0 {
+            "no log shipped since the last backup".to_owned()
+        } else {
+            format!("{segments} log segments")
+        };
         let _ = writeln!(out, "\ncan be restored up to {} ({log})", format_time(until));
     }
     out

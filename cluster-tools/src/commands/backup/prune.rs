@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use clap::Args;
-use woad_backup::{PruneEntry, RetentionPolicy, PruneReport};
+use woad_backup::{PruneEntry, PruneReport, RetentionPolicy};
 
 use super::OperatorContext;
-use super::target::{BackupTargetArgs, BackupKeyArgs, backup_error};
+use super::target::{BackupKeyArgs, BackupTargetArgs, backup_error};
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::table::render_columns;
@@ -23,7 +23,7 @@ pub(crate) struct PruneBackupsArgs {
     keep: Option<u32>,
     /// Keep backups up to this age, counted from the newest backup, such as 30d or 12h. A backup is kept if either rule
     /// keeps it.
-    #[arg(long, value_name = "TIME", value_parser = woad_admin_api::duration::parse_duration)]
+    #[arg(long, value_name = "DURATION", value_parser = woad_admin_api::duration::parse_duration)]
     keep_for: Option<Duration>,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
@@ -46,7 +46,7 @@ fn render_table(pruned: &PruneReport) -> String {
     let kept = pruned.spared.iter().map(|entry| row("kept", entry));
     let not_removed = pruned.refused.iter().map(|entry| row("cannot be removed", entry));
     let rows: Vec<_> = removed.chain(not_removed).chain(kept).collect();
-    let rows = render_columns(&["BACKUP", "NOW", "BECAUSE"], &rows);
+    let rows = render_columns(&["BACKUP", "STATUS", "REASON"], &rows);
     let (log, bytes) = (pruned.removed_segments, units::format_bytes(pruned.removed_bytes));
     format!("{rows}\n{bytes} freed, including {log} log segments\n")
 }

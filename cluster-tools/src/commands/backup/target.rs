@@ -10,13 +10,13 @@ use serde_json::Value;
 use woad_admin_api::backup::KEYS;
 use woad_admin_api::cluster::STATUS;
 use woad_admin_api::settings::SHOW;
-use woad_backup::{TargetAddress, BackupKey, CredentialsFile, BackupKeyRing, IncarnationBackups, BackupTarget};
+use woad_backup::{BackupKey, BackupKeyRing, BackupTarget, CredentialsFile, IncarnationBackups, TargetAddress};
 use zeroize::Zeroizing;
 
 use super::OperatorContext;
 use crate::admin::ApiCall;
 use crate::error::CliError;
-use crate::table::{format_cell, array_field};
+use crate::table::{array_field, format_cell};
 
 /// The maximum size of a recovery bundle.
 const MAX_BUNDLE_BYTES: u64 = 64 * 1024;
@@ -34,7 +34,7 @@ pub(crate) struct ObjectStoreArgs {
 #[derive(Args)]
 pub(crate) struct BackupTargetArgs {
     /// Backup target: a directory, or `s3://BUCKET/PREFIX`. Default: the target of the cluster's backup schedule.
-    #[arg(long, alias = "to", value_name = "PLACE", value_parser = parse_address)]
+    #[arg(long, alias = "to", value_name = "TARGET", value_parser = parse_address)]
     from: Option<TargetAddress>,
     #[command(flatten)]
     store: ObjectStoreArgs,
@@ -72,11 +72,16 @@ impl TargetLocation {
         }
     }
 
-    async fn from_schedule(operator: &OperatorContext, option: &str, store: &ObjectStoreArgs) -> Result<Self, CliError> {
+    async fn from_schedule(
+        operator: &OperatorContext,
+        option: &str,
+        store: &ObjectStoreArgs,
+    ) -> Result<Self, CliError> {
         let settings = operator.call(ApiCall::new(&SHOW, &[])).await.map_err(|failure| match failure {
-            CliError::Unreachable { endpoint: location, reason } => {
-                CliError::Unreachable { endpoint: location, reason: format!("{reason}. Without a node, pass {option} PLACE") }
-            }
+            CliError::Unreachable { endpoint: location, reason } => CliError::Unreachable {
+                endpoint: location,
+                reason: format!("{reason}. Without a node, pass {option} PLACE"),
+            },
             other => other,
         })?;
         let schedule = settings.pointer("/settings/backup").cloned().unwrap_or_default();
@@ -106,14 +111,22 @@ impl TargetLocation {
 
 impl BackupTargetArgs {
     /// Opens the target and returns it with the selected cluster's backups.
-    pub(super) async fn open(&self, operator: &OperatorContext) -> Result<(BackupTarget, IncarnationBackups), CliError> {
+    pub(super) async fn open(
+        &self,
+        operator: &OperatorContext,
+    ) -> Result<(BackupTarget, IncarnationBackups), CliError> {
         let location = TargetLocation::resolve(operator, "--from", self.from.as_ref(), &self.store).await?;
         let target = location.open()?;
         let incarnation = self.select_incarnation(operator, &location.address, &target).await?;
         Ok((target, incarnation))
     }
 
-    async fn select_incarnation(&self, operator: &OperatorContext, location: &TargetAddress, target: &BackupTarget) -> Result<IncarnationBackups, CliError> {
+    async fn select_incarnation(
+        &self,
+        operator: &OperatorContext,
+        location: &TargetAddress,
+        target: &BackupTarget,
+    ) -> Result<IncarnationBackups, CliError> {
         let catalogue = target.load_catalogue().await.map_err(backup_error)?;
         let mut incarnations = catalogue.lives;
         let cluster_id = match &self.cluster {
@@ -149,7 +162,9 @@ impl BackupKeyArgs {
     pub(super) async fn load_keys(&self, operator: &OperatorContext) -> Result<BackupKeyRing, CliError> {
         let Some(path) = &self.bundle else { return fetch_keys(operator).await };
         let file_error = |source: io::Error| CliError::File { path: path.clone(), source };
-        let bytes = fs::File::open(path).and_then(|bundle| woad_text_file::read(bundle, MAX_BUNDLE_BYTES)).map_err(file_error)?;
+        let bytes = fs::File::open(path)
+            .and_then(|bundle| woad_text_file::read(bundle, MAX_BUNDLE_BYTES))
+            .map_err(file_error)?;
         let text = std::str::from_utf8(&bytes).map_err(|_| file_error(io::Error::other("is not a recovery bundle")))?;
         BackupKeyRing::from_bundle(text).map_err(|error| file_error(io::Error::other(error.to_string())))
     }
@@ -157,9 +172,10 @@ impl BackupKeyArgs {
 
 async fn fetch_keys(operator: &OperatorContext) -> Result<BackupKeyRing, CliError> {
     let response = operator.call(ApiCall::new(&KEYS, &[])).await.map_err(|failure| match failure {
-        CliError::Unreachable { endpoint: location, reason } => {
-            CliError::Unreachable { endpoint: location, reason: format!("{reason}. Without a node, pass --bundle FILE for the keys") }
-        }
+        CliError::Unreachable { endpoint: location, reason } => CliError::Unreachable {
+            endpoint: location,
+            reason: format!("{reason}. Without a node, pass --bundle FILE for the keys"),
+        },
         other => other,
     })?;
     let key = |text: &Value| {

@@ -5,7 +5,7 @@ use serde_json::json;
 use woad_backup::{Backup, open_segment};
 
 use super::OperatorContext;
-use super::target::{BackupTargetArgs, BackupKeyArgs, backup_error};
+use super::target::{BackupKeyArgs, BackupTargetArgs, backup_error};
 use crate::error::CliError;
 use crate::import::records::Progress;
 use crate::output::print_note;

@@ -76,10 +76,10 @@ pub(super) struct ClientFieldArgs {
     #[arg(long = "tls-ip", value_name = "ADDRESS")]
     tls_client_auth_san_ip: Option<String>,
     /// Email address in the client certificate, instead of the subject.
-    #[arg(long = "tls-email", value_name = "MAIL")]
+    #[arg(long = "tls-email", value_name = "EMAIL")]
     tls_client_auth_san_email: Option<String>,
     /// Email address of a contact for the client; can be repeated.
-    #[arg(long = "contact", value_name = "MAIL")]
+    #[arg(long = "contact", value_name = "EMAIL")]
     #[serde(serialize_with = "serialize_repeated")]
     contacts: Vec<String>,
     /// Set to S256 to require PKCE. Public clients must always use it.
@@ -152,7 +152,9 @@ fn read_public_keys(path: &Path) -> Result<String, CliError> {
     let text = input::read_text(path)?;
     if text.contains("PRIVATE KEY-----") {
         let display_path = path.display();
-        let reason = format!("{display_path} contains a private key; `openssl pkey -in {display_path} -pubout` prints the public key");
+        let reason = format!(
+            "{display_path} contains a private key; `openssl pkey -in {display_path} -pubout` prints the public key"
+        );
         return Err(CliError::Usage(reason));
     }
     Ok(text.to_string())

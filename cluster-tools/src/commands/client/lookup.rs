@@ -13,7 +13,12 @@ use crate::table::{format_cell, is_true};
 ///
 /// A dynamically registered client chose its own name, which may be that of another client. It can therefore be found
 /// only by ID.
-pub(super) async fn find_id_by_name(operator: &OperatorContext, realm: &str, name: &str, failure: CliError) -> Result<String, CliError> {
+pub(super) async fn find_id_by_name(
+    operator: &OperatorContext,
+    realm: &str,
+    name: &str,
+    failure: CliError,
+) -> Result<String, CliError> {
     let all = Paginator::new(&operator.admin, "clients", || ApiCall::new(&LIST, &[realm])).fetch_all().await?;
     select_unique(&all, name, failure)
 }
@@ -22,8 +27,9 @@ fn select_unique(clients: &[Value], name: &str, failure: CliError) -> Result<Str
     let has_name = |client: &&Value| format_cell(client, "client_name").to_lowercase() == name.trim().to_lowercase();
     let (dynamic, existing): (Vec<&Value>, Vec<&Value>) =
         clients.iter().filter(has_name).partition(|client| is_true(client, "dynamically_registered"));
-    let ids =
-        |clients: &[&Value]| clients.iter().map(|client| format_cell(client, "client_id")).collect::<Vec<_>>().join(", ");
+    let ids = |clients: &[&Value]| {
+        clients.iter().map(|client| format_cell(client, "client_id")).collect::<Vec<_>>().join(", ")
+    };
     match (existing.as_slice(), dynamic.as_slice()) {
         ([one], _) => Ok(format_cell(one, "client_id")),
         ([], []) => Err(failure),
@@ -31,14 +37,20 @@ fn select_unique(clients: &[Value], name: &str, failure: CliError) -> Result<Str
             "{name} is the name of a dynamically registered client, which can choose any name; specify its ID: {}",
             ids(dynamic)
         ))),
-        (several, _) => {
-            Err(CliError::Usage(format!("{} clients are named {name}; specify the ID: {}", several.len(), ids(several))))
-        }
+        (several, _) => Err(CliError::Usage(format!(
+            "{} clients are named {name}; specify the ID: {}",
+            several.len(),
+            ids(several)
+        ))),
     }
 }
 
 /// Resolves a client ID or name to the ID, for requests that refer to the client among other things.
-pub(in crate::commands) async fn resolve_client_id(operator: &OperatorContext, realm: &str, text: &str) -> Result<String, CliError> {
+pub(in crate::commands) async fn resolve_client_id(
+    operator: &OperatorContext,
+    realm: &str,
+    text: &str,
+) -> Result<String, CliError> {
     match operator.call(ApiCall::new(&SHOW, &[realm, text])).await {
         Err(failure) if failure.is_kind("no-such-client") => find_id_by_name(operator, realm, text, failure).await,
         existing => existing.map(|_| text.to_owned()),
@@ -61,10 +73,11 @@ mod tests {
             client("4", "job", false),
             client("5", "Editor", true),
         ];
-        let find = |name: &str| select_unique(&all, name, CliError::NotConfirmed).map_err(|failure| failure.to_string());
+        let find =
+            |name: &str| select_unique(&all, name, CliError::NotConfirmed).map_err(|failure| failure.to_string());
         assert_eq!(find("portal"), Ok("1".to_owned()));
-        assert!(find("Job").unwrap_err().ends_with("say the id: 3, 4"));
-        assert!(find("Editor").unwrap_err().ends_with("say its id: 5"));
+        assert!(find("Job").unwrap_err().ends_with("specify the ID: 3, 4"));
+        assert!(find("Editor").unwrap_err().ends_with("specify its ID: 5"));
         assert_eq!(find("Wiki").unwrap_err(), CliError::NotConfirmed.to_string());
     }
 }

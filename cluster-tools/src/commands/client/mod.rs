@@ -9,7 +9,8 @@ use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::JsonObject;
 use woad_admin_api::client::{
-    CREATE, CreateClientRequest, DELETE, DISABLE, ENABLE, LIST, ROTATE_SECRET, RotateSecretRequest, SHOW, ClientTemplate, UPDATE,
+    CREATE, ClientTemplate, CreateClientRequest, DELETE, DISABLE, ENABLE, LIST, ROTATE_SECRET, RotateSecretRequest,
+    SHOW, UPDATE,
 };
 
 use super::declared_fields::{ClientFields, field_labels};
@@ -20,7 +21,7 @@ use crate::admin::{ApiCall, Paginator};
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::print_note;
-use crate::table::{self, format_cell, render_columns, extract_rows};
+use crate::table::{self, extract_rows, format_cell, render_columns};
 use fields::ClientFieldArgs;
 pub(super) use lookup::resolve_client_id;
 
@@ -57,7 +58,11 @@ pub(crate) struct ClientArgs {
 
 impl ClientArgs {
     /// Sends a request for the client. If no client has this ID, sends it again for the client with this name.
-    async fn call(&self, operator: &OperatorContext, build_call: impl Fn(&[&str]) -> ApiCall) -> Result<Value, CliError> {
+    async fn call(
+        &self,
+        operator: &OperatorContext,
+        build_call: impl Fn(&[&str]) -> ApiCall,
+    ) -> Result<Value, CliError> {
         match operator.call(build_call(&[&self.realm, &self.client])).await {
             Err(failure) if failure.is_kind("no-such-client") => {
                 let id = lookup::find_id_by_name(operator, &self.realm, &self.client, failure).await?;
@@ -68,7 +73,11 @@ impl ClientArgs {
     }
 
     /// Sends a request for the client and prints the response.
-    async fn call_and_show(&self, operator: &OperatorContext, build_call: impl Fn(&[&str]) -> ApiCall) -> Result<(), CliError> {
+    async fn call_and_show(
+        &self,
+        operator: &OperatorContext,
+        build_call: impl Fn(&[&str]) -> ApiCall,
+    ) -> Result<(), CliError> {
         operator.output.print(&self.call(operator, build_call).await?, render_client)
     }
 
@@ -125,8 +134,8 @@ pub(crate) struct RotateSecretArgs {
     #[command(flatten)]
     client: ClientArgs,
     /// Also revoke the tokens issued so far. Use this if the secret has leaked.
-    #[arg(long)]
-    end_tokens: bool,
+    #[arg(long, alias = "end-tokens")]
+    revoke_tokens: bool,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
 }
@@ -203,7 +212,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: ClientCommand) -> R
             if fields.is_empty() {
                 return Err(empty_update_error("client update"));
             }
-            let response = args.client.call(operator, |parts| ApiCall::with_fields(&UPDATE, parts, fields.clone())).await?;
+            let response =
+                args.client.call(operator, |parts| ApiCall::with_fields(&UPDATE, parts, fields.clone())).await?;
             operator.output.print(&response, render_client)?;
             if let Some(hint) = args.fields.update_hint(&response) {
                 print_note(&hint);
@@ -268,7 +278,7 @@ async fn delete(operator: &OperatorContext, args: &DeleteClientArgs) -> Result<(
 async fn rotate_secret(operator: &OperatorContext, args: &RotateSecretArgs) -> Result<(), CliError> {
     let question = |name: &str| format!("Replace the secret of client {name}? The old secret will stop working.");
     args.client.confirm(operator, &args.confirmation, question).await?;
-    let body = RotateSecretRequest { end_tokens: Some(args.end_tokens) };
+    let body = RotateSecretRequest { end_tokens: Some(args.revoke_tokens) };
     let response = args.client.call(operator, |parts| ApiCall::with_body(&ROTATE_SECRET, parts, &body)).await?;
     operator.output.print(&response, |response| format!("{}\n", format_cell(response, "client_secret")))?;
     warn_about_secret();

@@ -40,7 +40,11 @@ impl RecoveryBundleArgs {
 
     /// Sends a request whose response may contain a recovery bundle, and writes the bundle to the file or to standard
     /// output.
-    pub(super) async fn call_and_save(self, operator: &OperatorContext, call: ApiCall) -> Result<BundleDestination, CliError> {
+    pub(super) async fn call_and_save(
+        self,
+        operator: &OperatorContext,
+        call: ApiCall,
+    ) -> Result<BundleDestination, CliError> {
         let Some(path) = self.bundle else {
             let Some(bundle) = take_bundle(operator.call(call).await?) else { return Ok(BundleDestination::None) };
             write_stdout(&format!("{bundle:#}\n"))?;

@@ -9,7 +9,7 @@ use super::verify::describe_disagreement;
 use super::{OperatorContext, count_voters};
 use crate::admin::ApiCall;
 use crate::error::CliError;
-use crate::table::{format_cell, array_field};
+use crate::table::{array_field, format_cell};
 
 /// A member that lags the leader's log by more entries than this is reported.
 const MAX_LAG_ENTRIES: u64 = 10_000;
@@ -28,7 +28,9 @@ fn check_peer_certificate(status: &Value) -> Option<String> {
     let (expires, now) = (number("peer_certificate_expires_ms")?, number("clock_ms")?);
     let remaining_ms = expires.saturating_sub(now);
     if remaining_ms == 0 {
-        return Some("this node's peer certificate has expired, so it cannot reach any other node; see its log".to_owned());
+        return Some(
+            "this node's peer certificate has expired, so it cannot reach any other node; see its log".to_owned(),
+        );
     }
     let days = remaining_ms / DAY_MS;
     (days < RENEWAL_DAYS)
@@ -54,7 +56,8 @@ fn check_clock(status: &Value, now_ms: u64) -> Option<String> {
 /// Returns a message for each problem in the cluster status.
 pub(in crate::commands) fn collect_findings(status: &Value, now_ms: u64) -> Vec<String> {
     let reported = status.get("health").map(|health| array_field(health, "findings")).unwrap_or_default();
-    let reported = reported.iter().map(|finding| format!("{}: {}", format_cell(finding, "what"), format_cell(finding, "remedy")));
+    let reported =
+        reported.iter().map(|finding| format!("{}: {}", format_cell(finding, "what"), format_cell(finding, "remedy")));
     let mut out: Vec<String> = reported.chain(check_clock(status, now_ms)).collect();
     if status.get("custody_confirmed") != Some(&Value::Bool(true)) {
         out.push(
@@ -66,14 +69,20 @@ pub(in crate::commands) fn collect_findings(status: &Value, now_ms: u64) -> Vec<
     out.extend(check_peer_certificate(status));
     for rotation in array_field(status, "rotations") {
         let waiting: Vec<String> = array_field(rotation, "waiting_for").iter().map(ToString::to_string).collect();
-        out.push(format!("the {} is being rotated; waiting for node {}", format_cell(rotation, "what"), waiting.join(", ")));
+        out.push(format!(
+            "the {} is being rotated; waiting for node {}",
+            format_cell(rotation, "what"),
+            waiting.join(", ")
+        ));
     }
     out.extend(check_held_end_dates(status));
     out.extend(check_reverted_restrictions(status));
     out.extend(array_field(status, "without_certificates").iter().map(|entry| {
         let [realm, port, remedy] = ["realm", "port", "remedy"].map(|name| format_cell(entry, name));
-        format!("users cannot sign in to realm {realm} with a certificate, because it is not served on port {port}: \
-            `{remedy}`")
+        format!(
+            "users cannot sign in to realm {realm} with a certificate, because it is not served on port {port}: \
+            `{remedy}`"
+        )
     }));
     // Nodes of earlier versions do not report a backup schedule.
     if status.get("backups") == Some(&Value::Null) {
@@ -209,14 +218,17 @@ mod tests {
 
     #[test]
     fn restrictions_that_a_restore_has_reverted_are_a_finding() {
-        let value = |count: u64| collect_findings(&json!({ "custody_confirmed": true, "reverted_restrictions": count }), 0);
+        let value =
+            |count: u64| collect_findings(&json!({ "custody_confirmed": true, "reverted_restrictions": count }), 0);
         assert!(value(0).is_empty());
         assert!(value(2)[0].starts_with("2 changes") && value(2)[0].contains("woadctl cluster reverted"));
     }
 
     #[test]
     fn a_certificate_that_was_not_renewed_is_a_finding() {
-        let value = |remaining_ms: u64| check_peer_certificate(&json!({ "peer_certificate_expires_ms": 7 + remaining_ms, "clock_ms": 7 }));
+        let value = |remaining_ms: u64| {
+            check_peer_certificate(&json!({ "peer_certificate_expires_ms": 7 + remaining_ms, "clock_ms": 7 }))
+        };
         assert_eq!(value(60 * DAY_MS), None);
         assert!(value(14 * DAY_MS).unwrap().contains("14 days"));
         assert!(value(0).unwrap().contains("has expired"));

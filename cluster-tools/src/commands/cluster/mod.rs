@@ -5,9 +5,9 @@ pub(super) mod doctor;
 pub(super) mod recover;
 mod replace;
 mod reverted;
-mod voters;
 pub(super) mod status;
 mod verify;
+mod voters;
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -15,8 +15,8 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::cluster::{
-    CONFIRM_CUSTODY, CREATE_JOIN_TOKEN, FINISH_ROTATION, INIT, JOIN, JoinClusterRequest, CreateJoinTokenRequest, REMOVE, ROTATE_CA,
-    ROTATE_KEY, STATUS, TRANSFER, TransferLeadershipRequest,
+    CONFIRM_CUSTODY, CREATE_JOIN_TOKEN, CreateJoinTokenRequest, FINISH_ROTATION, INIT, JOIN, JoinClusterRequest,
+    REMOVE, ROTATE_CA, ROTATE_KEY, STATUS, TRANSFER, TransferLeadershipRequest,
 };
 use woad_admin_api::{Endpoint, Secret};
 use zeroize::Zeroizing;
@@ -28,8 +28,8 @@ use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::print_note;
 use crate::password;
-use crate::table::{format_cell, is_true, array_field};
-use bundle::{RecoveryBundleArgs, BundleDestination};
+use crate::table::{array_field, format_cell, is_true};
+use bundle::{BundleDestination, RecoveryBundleArgs};
 
 #[derive(Subcommand)]
 pub(crate) enum ClusterCommand {
@@ -110,7 +110,7 @@ pub(crate) struct RejoinNodeArgs {
     /// Node ID of the damaged member. It joins again with a new ID.
     node: u64,
     /// Lifetime of the join token, such as 30m or 2h; at most 7d.
-    #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_whole_seconds)]
+    #[arg(long, value_name = "DURATION", default_value = "1h", value_parser = parse_whole_seconds)]
     ttl: Duration,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
@@ -168,7 +168,11 @@ pub(super) async fn join(operator: &OperatorContext, token: Zeroizing<String>) -
 
 /// Sends a request whose response may contain a recovery bundle, writes the bundle to a new file, and returns the
 /// file's path.
-pub(super) async fn call_and_save_bundle(operator: &OperatorContext, file: PathBuf, call: ApiCall) -> Result<Option<PathBuf>, CliError> {
+pub(super) async fn call_and_save_bundle(
+    operator: &OperatorContext,
+    file: PathBuf,
+    call: ApiCall,
+) -> Result<Option<PathBuf>, CliError> {
     match RecoveryBundleArgs::for_file(file).call_and_save(operator, call).await? {
         BundleDestination::File(path, _) => Ok(Some(path)),
         BundleDestination::Stdout | BundleDestination::None => Ok(None),
@@ -260,7 +264,8 @@ async fn rejoin(operator: &OperatorContext, args: RejoinNodeArgs) -> Result<(), 
     let question = format!("Remove node {node} and let it join again as a new member? Its data will be discarded.");
     confirm_member(operator, &args.confirmation, node, &question).await?;
     let status = operator.call(ApiCall::new(&STATUS, &[])).await?;
-    let old = array_field(&status, "members").iter().find(|member| member.get("id").and_then(Value::as_u64) == Some(node));
+    let old =
+        array_field(&status, "members").iter().find(|member| member.get("id").and_then(Value::as_u64) == Some(node));
     // Nodes of earlier versions do not report this field.
     let reader = old.and_then(|old| old.get("reader")?.as_bool()).filter(|reader| *reader);
     // The node stays on the operator's machine, so its keys are not exposed and need no rotation.
@@ -282,7 +287,12 @@ async fn rejoin(operator: &OperatorContext, args: RejoinNodeArgs) -> Result<(), 
     Ok(())
 }
 
-async fn rotate(operator: &OperatorContext, args: RecoveryBundleArgs, endpoint: &Endpoint, label: &str) -> Result<(), CliError> {
+async fn rotate(
+    operator: &OperatorContext,
+    args: RecoveryBundleArgs,
+    endpoint: &Endpoint,
+    label: &str,
+) -> Result<(), CliError> {
     match args.call_and_save(operator, ApiCall::new(endpoint, &[])).await? {
         BundleDestination::None => return Err(CliError::InvalidResponse),
         BundleDestination::Stdout => {}
@@ -299,7 +309,9 @@ async fn rotate(operator: &OperatorContext, args: RecoveryBundleArgs, endpoint: 
 }
 
 async fn finish_rotation(operator: &OperatorContext, confirmation: &ConfirmationArgs) -> Result<(), CliError> {
-    confirmation.confirm("Stop waiting for the nodes that do not respond? They must then be removed before they can join again.")?;
+    confirmation.confirm(
+        "Stop waiting for the nodes that do not respond? They must then be removed before they can join again.",
+    )?;
     let render = |response: &Value| -> String {
         let nodes: Vec<String> = array_field(response, "left_behind").iter().map(ToString::to_string).collect();
         format!("left behind: node {}; remove them, then they can join again\n", nodes.join(", "))
@@ -317,6 +329,8 @@ fn warn_about_even_voters(status: &Value) {
     let voters = count_voters(status);
     if voters > 0 && voters.is_multiple_of(2) {
         let (tolerated, fewer) = (voters / 2 - 1, voters - 1);
-        print_note(&format!("{voters} voters tolerate {tolerated} failures, no more than {fewer} voters do: add one, or remove one"));
+        print_note(&format!(
+            "{voters} voters tolerate {tolerated} failures, no more than {fewer} voters do: add one, or remove one"
+        ));
     }
 }

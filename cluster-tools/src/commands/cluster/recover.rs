@@ -40,7 +40,8 @@ pub(in crate::commands) fn find_node_binary(given: Option<PathBuf>) -> PathBuf {
 
 pub(crate) async fn run(operator: &OperatorContext, args: RecoverClusterArgs) -> Result<(), CliError> {
     if operator.call(ApiCall::new(&STATUS, &[])).await.is_ok() {
-        let reason = "the node is running: stop it first, but only if its quorum is permanently lost (woadctl cluster status)";
+        let reason =
+            "the node is running: stop it first, but only if its quorum is permanently lost (woadctl cluster status)";
         return Err(CliError::Usage(reason.to_owned()));
     }
     let woad = find_node_binary(args.node_binary);

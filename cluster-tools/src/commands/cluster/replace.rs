@@ -16,7 +16,7 @@ use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::print_note;
 use crate::private_file;
-use crate::table::{format_cell, is_true, array_field};
+use crate::table::{array_field, format_cell, is_true};
 
 /// The interval between status requests.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -34,7 +34,7 @@ pub(crate) struct ReplaceNodeArgs {
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
     /// Lifetime of the join token, such as 30m or 2h; at most 7d.
-    #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_duration_up_to_week)]
+    #[arg(long, value_name = "DURATION", default_value = "1h", value_parser = parse_duration_up_to_week)]
     ttl: Duration,
     #[command(flatten)]
     keys: KeyRotationArgs,
@@ -84,7 +84,9 @@ impl StatusWatcher<'_> {
         loop {
             match self.operator.call(ApiCall::new(&STATUS, &[])).await {
                 Ok(status) => return Ok(status),
-                Err(failure @ (CliError::Unreachable { .. } | CliError::Unavailable(_))) if started.elapsed() < MAX_OUTAGE => {
+                Err(failure @ (CliError::Unreachable { .. } | CliError::Unavailable(_)))
+                    if started.elapsed() < MAX_OUTAGE =>
+                {
                     self.report(format!("{failure}; waiting for it"));
                 }
                 Err(failure) => return Err(failure),
@@ -160,10 +162,14 @@ pub(crate) async fn run(operator: &OperatorContext, args: ReplaceNodeArgs) -> Re
         return operator.output.print(&json!({ "replaced": node, "by": new }), |_| String::new());
     };
     if status.pointer("/health/condition").and_then(Value::as_str) == Some("no quorum") {
-        print_note("a new node can only join a cluster that has a quorum: see \"A lost quorum\" in docs/runbook.md");
+        print_note(
+            "a new node can only join a cluster that has a quorum: see \"A lost quorum\" in docs/operate/runbook.md",
+        );
         return Err(CliError::NoQuorum);
     }
-    confirmation.confirm(&format!("Replace node {node} with a new node? It will be removed once the new one has taken over."))?;
+    confirmation.confirm(&format!(
+        "Replace node {node} with a new node? It will be removed once the new one has taken over."
+    ))?;
     if find_replacement(&status, node).is_none() {
         watcher.wait_for_rotations().await?;
         let request = CreateJoinTokenRequest {

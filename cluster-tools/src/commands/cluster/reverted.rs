@@ -8,7 +8,7 @@ use crate::admin::{ApiCall, Paginator};
 use crate::commands::OperatorContext;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::table::{render_columns, extract_rows};
+use crate::table::{extract_rows, render_columns};
 
 #[derive(Args)]
 pub(crate) struct ListRevertedArgs {
@@ -23,7 +23,9 @@ pub(crate) async fn run(operator: &OperatorContext, args: &ListRevertedArgs) -> 
     if args.acknowledge {
         return acknowledge(operator, &args.confirmation).await;
     }
-    let restrictions = Paginator::new(&operator.admin, "restrictions", || ApiCall::new(&REVERTED_RESTRICTIONS, &[])).fetch_all().await?;
+    let restrictions = Paginator::new(&operator.admin, "restrictions", || ApiCall::new(&REVERTED_RESTRICTIONS, &[]))
+        .fetch_all()
+        .await?;
     operator.output.print(&json!({ "restrictions": restrictions }), |listing| {
         let rows = extract_rows(listing, "restrictions", &["realm", "user_name", "change"]);
         render_columns(&["REALM", "USER NAME", "REVERTED CHANGE"], &rows)

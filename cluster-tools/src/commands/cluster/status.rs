@@ -7,7 +7,7 @@ use woad_admin_api::cluster::{PROGRAMS, STATUS};
 use super::{OperatorContext, warn_about_even_voters};
 use crate::admin::ApiCall;
 use crate::error::CliError;
-use crate::table::{format_cell, render_columns, render_key_values, array_field};
+use crate::table::{array_field, format_cell, render_columns, render_key_values};
 use crate::units;
 
 /// The fields about the responding node. `-o wide` shows more.
@@ -56,7 +56,13 @@ fn render_status(status: &Value, is_wide: bool) -> String {
     let node_fields = Value::Object(node_fields.map(|(name, value)| (name.clone(), value.clone())).collect());
     let more = if is_wide { WIDE_FIELDS.as_slice() } else { &[] };
     let rendered = render_key_values(&node_fields, &[FIELDS.as_slice(), more].concat());
-    format!("{}\n{members}{}\n{rendered}{}{}", render_health(status), render_pending_binaries(status), render_backups(status), render_rotations(status))
+    format!(
+        "{}\n{members}{}\n{rendered}{}{}",
+        render_health(status),
+        render_pending_binaries(status),
+        render_backups(status),
+        render_rotations(status)
+    )
 }
 
 /// Formats how much of the log a member has. Only the leader knows this for the other members.
@@ -77,7 +83,8 @@ pub(super) fn render_health(status: &Value) -> String {
         return "this node's version does not report cluster health; query an upgraded node\n".to_owned();
     };
     let findings = array_field(health, "findings").iter();
-    let findings = findings.map(|finding| format!("- {}\n    {}\n", format_cell(finding, "what"), format_cell(finding, "remedy")));
+    let findings =
+        findings.map(|finding| format!("- {}\n    {}\n", format_cell(finding, "what"), format_cell(finding, "remedy")));
     format!("{}\n{}", format_cell(health, "summary"), findings.collect::<String>())
 }
 
@@ -134,11 +141,18 @@ fn add_programs(status: &mut Value, programs: &Value) {
 
 /// Renders the status of the backup schedule. Empty if there is no schedule.
 fn render_backups(status: &Value) -> String {
-    let backup_status = status.get("backups").cloned().and_then(|backup_status| serde_json::from_value::<BackupStatus>(backup_status).ok());
+    let backup_status = status
+        .get("backups")
+        .cloned()
+        .and_then(|backup_status| serde_json::from_value::<BackupStatus>(backup_status).ok());
     let Some(backup_status) = backup_status else { return String::new() };
-    let verified = backup_status.verified_ms.and_then(|ms| Some(format!("{}, {}", units::format_timestamp(ms)?, units::format_relative_time(ms)?)));
+    let verified = backup_status
+        .verified_ms
+        .and_then(|ms| Some(format!("{}, {}", units::format_timestamp(ms)?, units::format_relative_time(ms)?)));
     let saved = backup_status.saved_ms.and_then(units::format_timestamp);
-    let drilled = backup_status.drilled_ms.and_then(|ms| Some(format!("{}, {}", units::format_timestamp(ms)?, units::format_relative_time(ms)?)));
+    let drilled = backup_status
+        .drilled_ms
+        .and_then(|ms| Some(format!("{}, {}", units::format_timestamp(ms)?, units::format_relative_time(ms)?)));
     let drilled = drilled.map(|time| format!("  last restore drill {time}\n")).unwrap_or_default();
     let none = || "none yet".to_owned();
     format!(
@@ -153,7 +167,12 @@ fn render_backups(status: &Value) -> String {
 fn render_rotations(status: &Value) -> String {
     let row = |rotation: &Value| {
         let waiting: Vec<String> = array_field(rotation, "waiting_for").iter().map(ToString::to_string).collect();
-        format!("  {}: {}; waiting for node {}\n", format_cell(rotation, "what"), format_cell(rotation, "stage"), waiting.join(", "))
+        format!(
+            "  {}: {}; waiting for node {}\n",
+            format_cell(rotation, "what"),
+            format_cell(rotation, "stage"),
+            waiting.join(", ")
+        )
     };
     let rows: String = array_field(status, "rotations").iter().map(row).collect();
     if rows.is_empty() { rows } else { format!("\nROTATIONS\n{rows}") }
@@ -183,7 +202,9 @@ mod tests {
         let backup_status = json!({ "backups": { "place": "/srv/backups", "verified_ms": 1000, "saved_ms": 61_000 } });
         let backup_status = render_backups(&backup_status);
         assert!(
-            backup_status.contains("BACKUPS in /srv/backups") && backup_status.contains("days ago") && backup_status.contains(":01:01"),
+            backup_status.contains("BACKUPS in /srv/backups")
+                && backup_status.contains("days ago")
+                && backup_status.contains(":01:01"),
             "{backup_status}"
         );
         let none = render_backups(&json!({ "backups": { "place": "/srv/backups" } }));
@@ -200,7 +221,10 @@ mod tests {
             [json!({ "node": 2, "program": program(true) }), json!({ "node": 3, "program": program(false) })];
         add_programs(&mut status, &json!({ "nodes": programs }));
         let backup_status = render_pending_binaries(&status);
-        assert!(backup_status.contains("woadctl upgrade run") && backup_status.ends_with(")\n  node 2: 1.1.0\n"), "{backup_status}");
+        assert!(
+            backup_status.contains("woadctl upgrade run") && backup_status.ends_with(")\n  node 2: 1.1.0\n"),
+            "{backup_status}"
+        );
         assert_eq!(render_pending_binaries(&json!({ "members": [{ "id": 1 }] })), "");
     }
 
@@ -216,11 +240,15 @@ mod tests {
             "members": [member(1, true), member(2, false), member(3, false)],
         });
         let rendered = render_status(&status, false);
-        assert!(rendered.starts_with("degraded: node 3 …\n- node 3 has been silent for 25 s\n    start it\n"), "{rendered}");
+        assert!(
+            rendered.starts_with("degraded: node 3 …\n- node 3 has been silent for 25 s\n    start it\n"),
+            "{rendered}"
+        );
         assert_eq!(format_log_progress(&json!({ "last_log": 9 }), &json!({ "matched": 9 })), "up to date");
         assert_eq!(format_log_progress(&json!({ "last_log": 9 }), &json!({ "matched": 2 })), "7 behind");
         assert_eq!(format_log_progress(&json!({ "last_log": 9 }), &json!({})), "-");
-        let states: Vec<String> = array_field(&status, "members").iter().map(|member| format_member_state(&status, member)).collect();
+        let states: Vec<String> =
+            array_field(&status, "members").iter().map(|member| format_member_state(&status, member)).collect();
         assert_eq!(states, ["leads", "up", "silent 25 s"]);
     }
 }

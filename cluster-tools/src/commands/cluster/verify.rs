@@ -11,7 +11,7 @@ use woad_admin_api::duration::parse_duration;
 use super::OperatorContext;
 use crate::admin::ApiCall;
 use crate::error::CliError;
-use crate::table::{render_columns, render_key_values, array_field, extract_rows};
+use crate::table::{array_field, extract_rows, render_columns, render_key_values};
 
 /// The interval at which the node is polled for the result.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -19,7 +19,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 #[derive(Args)]
 pub(crate) struct VerifyReplicasArgs {
     /// Time to wait for the replicas' results. A large state takes minutes to read.
-    #[arg(long, value_name = "TIME", default_value = "5m", value_parser = parse_duration)]
+    #[arg(long, value_name = "DURATION", default_value = "5m", value_parser = parse_duration)]
     within: Duration,
 }
 
@@ -28,8 +28,10 @@ const NODE_FIELDS: [&str; 6] = ["node", "voter", "standing", "milliseconds", "di
 
 /// Renders one comparison of the replicas (a round) as a table.
 pub(super) fn render_round(round: &Value) -> String {
-    let nodes =
-        render_columns(&["NODE", "VOTES", "STANDING", "MILLISECONDS", "DIGEST", "ERROR"], &extract_rows(round, "nodes", &NODE_FIELDS));
+    let nodes = render_columns(
+        &["NODE", "VOTES", "STATUS", "MILLISECONDS", "DIGEST", "ERROR"],
+        &extract_rows(round, "nodes", &NODE_FIELDS),
+    );
     format!("{}\n{nodes}", render_key_values(round, &FIELDS))
 }
 
@@ -104,7 +106,10 @@ mod tests {
         let reason = describe_disagreement(&build_round("minority", ["agrees", "damaged", "agrees"])).unwrap();
         assert!(reason.starts_with("node 2 cannot read its state"), "{reason}");
         assert!(describe_disagreement(&build_round("no majority", ["unjudged"; 3])).is_some());
-        assert_eq!(describe_disagreement(&build_round("pending", ["agrees", "agrees", "silent"])).unwrap(), "node 3 has not answered");
+        assert_eq!(
+            describe_disagreement(&build_round("pending", ["agrees", "agrees", "silent"])).unwrap(),
+            "node 3 has not responded"
+        );
     }
 
     #[test]

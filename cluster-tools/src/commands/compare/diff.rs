@@ -73,7 +73,11 @@ fn collect_differences(path: &str, both: [Option<&Value>; 2], differences: &mut 
             let (old, new) = (index_by_id(old), index_by_id(new));
             let ids: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
             for id in ids {
-                collect_differences(&format!("{path}[{id}]"), [old.get(id).copied(), new.get(id).copied()], differences);
+                collect_differences(
+                    &format!("{path}[{id}]"),
+                    [old.get(id).copied(), new.get(id).copied()],
+                    differences,
+                );
             }
         }
         [Some(Value::String(old)), Some(Value::String(new))] if path.rsplit('.').next() == Some("scope") => {
@@ -81,9 +85,13 @@ fn collect_differences(path: &str, both: [Option<&Value>; 2], differences: &mut 
             collect_differences(path, [Some(&old), Some(&new)], differences);
         }
         // The same time in another time zone, or with milliseconds.
-        [Some(Value::String(old)), Some(Value::String(new))] if parse_epoch_second(old).is_some() && parse_epoch_second(old) == parse_epoch_second(new) => {
-        }
-        [old, new] => differences.push([path.trim_start_matches('.').to_owned(), describe_value(path, old), describe_value(path, new)]),
+        [Some(Value::String(old)), Some(Value::String(new))]
+            if parse_epoch_second(old).is_some() && parse_epoch_second(old) == parse_epoch_second(new) => {}
+        [old, new] => differences.push([
+            path.trim_start_matches('.').to_owned(),
+            describe_value(path, old),
+            describe_value(path, new),
+        ]),
     }
 }
 
@@ -98,7 +106,10 @@ pub(super) fn find_differences(request: &str, old: &Value, new: &Value) -> Vec<V
     if differences.is_empty() {
         collect_differences("", [Some(old), Some(new)], &mut differences);
     }
-    differences.into_iter().map(|[path, old, new]| json!({ "request": request, "at": path, "old": old, "new": new })).collect()
+    differences
+        .into_iter()
+        .map(|[path, old, new]| json!({ "request": request, "at": path, "old": old, "new": new }))
+        .collect()
 }
 
 #[cfg(test)]

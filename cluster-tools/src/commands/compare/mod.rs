@@ -1,4 +1,4 @@
-//! `woadctl rehearse`: sends the same read requests to the old server and to this one, and compares the responses. Each
+//! `woadctl compare`: sends the same read requests to the old server and to this one, and compares the responses. Each
 //! server issues its own token for the same client.
 
 mod diff;
@@ -18,9 +18,9 @@ use zeroize::Zeroizing;
 use super::OperatorContext;
 use crate::admin::ApiCall;
 use crate::error::CliError;
-use crate::input;
-use crate::table::{format_cell, array_field, sanitise_text};
 use crate::external_http;
+use crate::input;
+use crate::table::{array_field, format_cell, sanitise_text};
 
 #[derive(Args)]
 pub(crate) struct CompareArgs {
@@ -105,11 +105,19 @@ impl ComparedServer {
 }
 
 fn render_report(response: &Value) -> String {
-    let text = |difference: &Value, name| sanitise_text(difference.get(name).and_then(Value::as_str).unwrap_or_default());
+    let text =
+        |difference: &Value, name| sanitise_text(difference.get(name).and_then(Value::as_str).unwrap_or_default());
     let line = |difference: &Value| {
-        format!("{} {}: {} on the old server, {} on the new one\n", text(difference, "request"), text(difference, "at"), text(difference, "old"), text(difference, "new"))
+        format!(
+            "{} {}: {} on the old server, {} on the new one\n",
+            text(difference, "request"),
+            text(difference, "at"),
+            text(difference, "old"),
+            text(difference, "new")
+        )
     };
-    let (sent, differing, skipped) = (format_cell(response, "sent"), format_cell(response, "differing"), format_cell(response, "skipped"));
+    let (sent, differing, skipped) =
+        (format_cell(response, "sent"), format_cell(response, "differing"), format_cell(response, "skipped"));
     let lines: String = array_field(response, "differences").iter().map(line).collect();
     let denied = format_cell(response, "refused");
     format!(
@@ -123,17 +131,25 @@ pub(crate) async fn run(operator: &OperatorContext, args: &CompareArgs) -> Resul
     let secret = input::read_text(&args.client_secret_file)?;
     let issuer = match &args.new {
         Some(url) => url.clone(),
-        None => external_http::parse_url(&format_cell(&operator.call(ApiCall::new(&realm::SHOW, &[&args.realm])).await?, "issuer"))
-            .map_err(CliError::Usage)?,
+        None => external_http::parse_url(&format_cell(
+            &operator.call(ApiCall::new(&realm::SHOW, &[&args.realm])).await?,
+            "issuer",
+        ))
+        .map_err(CliError::Usage)?,
     };
     if issuer.origin() == args.old.origin() && args.new_at.is_none() {
-        return Err(CliError::Usage("both servers have the same URL: pass the address of a node with --new-at".to_owned()));
+        return Err(CliError::Usage(
+            "both servers have the same URL: pass the address of a node with --new-at".to_owned(),
+        ));
     }
     let ca_file = args.server_ca_file.as_deref();
     let client = external_http::build_client(ca_file, issuer.host_str().zip(args.new_at))?;
     let mut new = ComparedServer { client, issuer, token: Zeroizing::default() };
-    let mut old =
-        ComparedServer { client: external_http::build_client(ca_file, None)?, issuer: args.old.clone(), token: Zeroizing::default() };
+    let mut old = ComparedServer {
+        client: external_http::build_client(ca_file, None)?,
+        issuer: args.old.clone(),
+        token: Zeroizing::default(),
+    };
     let mut differences = diff::find_differences(
         "token",
         &old.fetch_token(args, secret.trim()).await?,

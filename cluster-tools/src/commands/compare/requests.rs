@@ -8,7 +8,8 @@ use crate::error::CliError;
 use crate::input;
 
 /// The path prefixes where a GET only reads. Elsewhere it may sign a user out or confirm an email address.
-const READ_ONLY_PREFIXES: [&str; 7] = ["/scim/", "/iam/", "/userinfo", "/jwk", "/.well-known/", "/registration/list", "/stats"];
+const READ_ONLY_PREFIXES: [&str; 7] =
+    ["/scim/", "/iam/", "/userinfo", "/jwk", "/.well-known/", "/registration/list", "/stats"];
 /// Substrings of the paths under those prefixes that have side effects or contain a secret.
 const UNSAFE_PATH_PARTS: [&str; 6] = ["password", "account-linking", "token=", "secret", "code=", ".."];
 
@@ -25,7 +26,9 @@ fn extract_path(line: &str) -> Option<&str> {
         .filter(|_| !target.starts_with('/'))
         .map_or(Some(*target), |(_, rest)| rest.get(rest.find('/')?..))?;
     let lower = path.to_lowercase().replace("%2e", ".");
-    (READ_ONLY_PREFIXES.iter().any(|start| path.starts_with(start)) && !UNSAFE_PATH_PARTS.iter().any(|part| lower.contains(part))).then_some(path)
+    (READ_ONLY_PREFIXES.iter().any(|start| path.starts_with(start))
+        && !UNSAFE_PATH_PARTS.iter().any(|part| lower.contains(part)))
+    .then_some(path)
 }
 
 /// Returns the distinct paths in order, and the number of skipped lines.
@@ -40,7 +43,11 @@ pub(super) fn read_paths(file: &Path) -> Result<(Vec<String>, usize), CliError> 
         }
     }
     if paths.is_empty() {
-        return Err(CliError::Usage(format!("{} contains no GET request for {}", file.display(), READ_ONLY_PREFIXES.join(", "))));
+        return Err(CliError::Usage(format!(
+            "{} contains no GET request for {}",
+            file.display(),
+            READ_ONLY_PREFIXES.join(", ")
+        )));
     }
     Ok((paths, skipped))
 }

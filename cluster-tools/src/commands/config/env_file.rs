@@ -124,8 +124,9 @@ fn parse_unquoted(input: &str) -> (String, &str) {
             break;
         }
     }
-    let comment =
-        value.match_indices('#').find(|(offset, _)| value.get(..*offset).is_some_and(|text| text.ends_with([' ', '\t'])));
+    let comment = value
+        .match_indices('#')
+        .find(|(offset, _)| value.get(..*offset).is_some_and(|text| text.ends_with([' ', '\t'])));
     let end = comment.map_or(value.len(), |(offset, _)| offset);
     (value.get(..end).unwrap_or_default().trim().to_owned(), rest)
 }
@@ -168,7 +169,7 @@ mod tests {
         for (text, reason) in [
             ("A=1\ns3cret word\n", "line 2 is neither NAME=value nor a comment"),
             ("A=1\n\nB=\"s3cret\n", "line 3 begins with a quotation mark that is never closed"),
-            ("A='s3cret'x\n", "line 1 has more behind the closing quotation mark"),
+            ("A='s3cret'x\n", "line 1 has text after the closing quotation mark"),
         ] {
             assert_eq!(parse(text).unwrap_err().to_string(), reason);
         }
@@ -176,9 +177,7 @@ mod tests {
 
     #[test]
     fn other_file_formats_are_not_env_files() {
-        assert!(
-            ["", "# only\n", "A=1", "export A=1", "#!/bin/sh\nset -a\nA=1"].iter().all(|text| is_env_file(text))
-        );
+        assert!(["", "# only\n", "A=1", "export A=1", "#!/bin/sh\nset -a\nA=1"].iter().all(|text| is_env_file(text)));
         assert!(!["a:\n  b: c=d", "- a", "{}"].iter().any(|text| is_env_file(text)));
     }
 }

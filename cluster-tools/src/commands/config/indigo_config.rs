@@ -5,8 +5,8 @@ use std::path::Path;
 use zeroize::Zeroizing;
 
 use super::env_file::{self, is_env_file};
-use super::interpolation::{Fallback, ValuePart, VariableReference, escape_literal, split_value, refers_to};
-use super::indigo_setting::{self, Translation, IndigoSetting};
+use super::indigo_setting::{self, IndigoSetting, Translation};
+use super::interpolation::{Fallback, ValuePart, VariableReference, escape_literal, refers_to, split_value};
 use super::yaml::{self, YamlEntry};
 use crate::error::CliError;
 use crate::input;
@@ -60,7 +60,9 @@ impl IndigoConfig {
     fn add(&mut self, file: &str, text: &str, depth: usize) -> Result<(), String> {
         let location = file.to_owned();
         if is_env_file(text) {
-            for env_file::EnvVariable { line, name, value } in env_file::parse(text).map_err(|error| error.to_string())? {
+            for env_file::EnvVariable { line, name, value } in
+                env_file::parse(text).map_err(|error| error.to_string())?
+            {
                 self.push(name, value.unwrap_or_default(), format!("{location}:{line}"));
             }
             return Ok(());
@@ -78,15 +80,17 @@ impl IndigoConfig {
     }
 
     fn push(&mut self, name: String, value: String, location: String) {
-        let setting = indigo_setting::find_by_name(&name).or_else(|| indigo_setting::find_by_property(&name).map(|(setting, _)| setting));
+        let setting = indigo_setting::find_by_name(&name)
+            .or_else(|| indigo_setting::find_by_property(&name).map(|(setting, _)| setting));
         self.entries.push(ConfigEntry { name, setting, value: value.into(), location });
     }
 
     /// Adds each active Spring profile as an entry of its own.
     fn add_profiles(&mut self) {
         let options = self.get("IAM_JAVA_OPTS").into_iter().flat_map(|(entry, value)| {
-            let profiles =
-                value.split_whitespace().filter_map(|word| word.trim_matches(['"', '\'']).strip_prefix(PROFILES_OPTION));
+            let profiles = value
+                .split_whitespace()
+                .filter_map(|word| word.trim_matches(['"', '\'']).strip_prefix(PROFILES_OPTION));
             profiles.map(|names| (names.to_owned(), entry.location.clone())).collect::<Vec<_>>()
         });
         let variable = self.get("SPRING_PROFILES_ACTIVE").map(|(entry, value)| (value, entry.location.clone()));
@@ -112,16 +116,22 @@ impl IndigoConfig {
 
     fn find_last(&self, name: &str) -> Option<&ConfigEntry> {
         debug_assert!(indigo_setting::find_by_name(name).is_some(), "{name} is not listed in settings.txt");
-        let is_exact =
-            |entry: &&ConfigEntry| entry.name == name || indigo_setting::find_by_property(&entry.name).is_some_and(|(_, is_exact)| is_exact);
-        self.entries.iter().rev().filter(|entry| entry.setting.is_some_and(|setting| setting.name == name)).find(is_exact)
+        let is_exact = |entry: &&ConfigEntry| {
+            entry.name == name || indigo_setting::find_by_property(&entry.name).is_some_and(|(_, is_exact)| is_exact)
+        };
+        self.entries
+            .iter()
+            .rev()
+            .filter(|entry| entry.setting.is_some_and(|setting| setting.name == name))
+            .find(is_exact)
     }
 
     /// Returns the entries under a YAML property: the rest of each name, in lower case and without hyphens, and its
     /// value.
     pub(super) fn entries_under<'a>(&'a self, name: &'a str) -> impl Iterator<Item = (String, String)> + 'a {
-        let rest =
-            move |entry: &ConfigEntry| Some(indigo_setting::normalise_property(&entry.name).strip_prefix(name)?.strip_prefix('.')?.to_owned());
+        let rest = move |entry: &ConfigEntry| {
+            Some(indigo_setting::normalise_property(&entry.name).strip_prefix(name)?.strip_prefix('.')?.to_owned())
+        };
         self.entries
             .iter()
             .filter_map(move |entry| Some((rest(entry)?, self.resolve(&entry.value).ok()?.trim().to_owned())))
@@ -130,7 +140,9 @@ impl IndigoConfig {
     /// Returns the entries that are needed for the translation but refer to an undefined variable, each with that
     /// variable's name.
     pub(super) fn unresolved_entries(&self) -> impl Iterator<Item = (&ConfigEntry, String)> {
-        let is_translated = |setting: &IndigoSetting| matches!(setting.translation, Translation::RealmOption { .. } | Translation::Used(_));
+        let is_translated = |setting: &IndigoSetting| {
+            matches!(setting.translation, Translation::RealmOption { .. } | Translation::Used(_))
+        };
         let used = self.entries.iter().filter(move |entry| entry.setting.is_some_and(is_translated));
         used.filter_map(|entry| Some((entry, self.resolve(&entry.value).err()?.0)))
     }
@@ -158,10 +170,15 @@ impl IndigoConfig {
                 ValuePart::Text(text) => out.push_str(text),
                 ValuePart::Reference(VariableReference { name, empty_is_unset, fallback }) => {
                     *budget = budget.checked_sub(1).ok_or_else(|| UnresolvedReference("itself".to_owned()))?;
-                    let referenced = self.find_referenced_value(name).map(|referenced| self.resolve_with_budget(referenced, budget)).transpose()?;
+                    let referenced = self
+                        .find_referenced_value(name)
+                        .map(|referenced| self.resolve_with_budget(referenced, budget))
+                        .transpose()?;
                     let referenced = referenced.filter(|referenced| !(empty_is_unset && referenced.is_empty()));
                     out.push_str(&match (referenced, fallback) {
-                        (Some(_), Fallback::Alternative(text)) | (None, Fallback::Default(text)) => self.resolve_with_budget(text, budget)?,
+                        (Some(_), Fallback::Alternative(text)) | (None, Fallback::Default(text)) => {
+                            self.resolve_with_budget(text, budget)?
+                        }
                         (Some(referenced), _) => referenced,
                         (None, Fallback::Alternative(_)) => String::new(),
                         (None, Fallback::None) => return Err(UnresolvedReference(name.to_owned())),
@@ -175,7 +192,9 @@ impl IndigoConfig {
     /// Returns the value that a name in a reference stands for.
     fn find_referenced_value(&self, name: &str) -> Option<&str> {
         let candidate = |entry: &&ConfigEntry| {
-            let same = |setting: &IndigoSetting| Some(setting.name) == indigo_setting::find_by_property(name).map(|(candidate, _)| candidate.name);
+            let same = |setting: &IndigoSetting| {
+                Some(setting.name) == indigo_setting::find_by_property(name).map(|(candidate, _)| candidate.name)
+            };
             let is_match = entry.name == name || (name.contains('.') && entry.setting.is_some_and(same));
             // Docker Compose passes variables through, as in `IAM_HOST: ${IAM_HOST}`, with the value in an earlier
             // file.

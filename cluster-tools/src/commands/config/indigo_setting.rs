@@ -82,7 +82,8 @@ pub(super) fn normalise_property(property: &str) -> String {
 pub(super) fn find_by_property(property: &str) -> Option<(&'static IndigoSetting, bool)> {
     let normalised = normalise_property(property);
     let is_prefix = |setting: &&IndigoSetting| {
-        let rest = normalised.strip_prefix(&normalise_property(setting.property)).filter(|_| !setting.property.is_empty());
+        let rest =
+            normalised.strip_prefix(&normalise_property(setting.property)).filter(|_| !setting.property.is_empty());
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
     };
     let nearest = all().iter().filter(is_prefix).max_by_key(|setting| setting.property.len())?;

@@ -49,7 +49,10 @@ pub(super) fn split_value(value: &str) -> Vec<ValuePart<'_>> {
 pub(super) fn refers_to(value: &str, name: &str) -> bool {
     split_value(value).into_iter().any(|part| match part {
         ValuePart::Reference(reference) if reference.name == name => true,
-        ValuePart::Reference(VariableReference { fallback: Fallback::Default(text) | Fallback::Alternative(text), .. }) => refers_to(text, name),
+        ValuePart::Reference(VariableReference {
+            fallback: Fallback::Default(text) | Fallback::Alternative(text),
+            ..
+        }) => refers_to(text, name),
         ValuePart::Text(_) | ValuePart::Reference(_) => false,
     })
 }
@@ -153,7 +156,10 @@ mod tests {
         {
             assert_eq!(text(value), expected, "{value}");
         }
-        assert_eq!((text(&escape_literal("US$A$$")), text(&escape_literal("${A}"))), ("US$A$$".to_owned(), "?".to_owned()));
+        assert_eq!(
+            (text(&escape_literal("US$A$$")), text(&escape_literal("${A}"))),
+            ("US$A$$".to_owned(), "?".to_owned())
+        );
         assert!(refers_to("x${A:-$B}", "B") && !refers_to("x$BB", "B"));
     }
 }

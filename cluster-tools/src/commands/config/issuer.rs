@@ -32,7 +32,8 @@ fn is_loopback(host: &str) -> bool {
 fn parse_origin(text: &str, label: &str, notes: &mut MigrationNotes) -> Result<Origin, CliError> {
     let invalid = |reason: &str| CliError::Usage(format!("{label} {reason}"));
     let uri: Uri = text.parse().map_err(|_| invalid("is not a URL such as https://iam.example.org"))?;
-    let authority = uri.authority().ok_or_else(|| invalid("has no host; expected a URL such as https://iam.example.org"))?;
+    let authority =
+        uri.authority().ok_or_else(|| invalid("has no host; expected a URL such as https://iam.example.org"))?;
     if authority.as_str().contains('@') {
         return Err(invalid("must not contain a user name or password"));
     }
@@ -71,7 +72,10 @@ impl Issuer {
         };
         let missing_error = || {
             CliError::Usage(config.unresolved_entries().next().map_or_else(
-                || "these files define none of IAM_ISSUER, IAM_BASE_URL and IAM_HOST: add the file that does".to_owned(),
+                || {
+                    "these files define none of IAM_ISSUER, IAM_BASE_URL and IAM_HOST: add the file that does"
+                        .to_owned()
+                },
                 |(entry, name)| {
                     format!(
                         "{} ({}) refers to {name}, which none of these files defines: add the file that does",

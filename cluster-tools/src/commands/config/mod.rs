@@ -3,15 +3,15 @@
 pub(crate) mod as_code;
 mod env_file;
 mod indigo_config;
+mod indigo_setting;
+mod interpolation;
 mod issuer;
 mod node_config;
 mod notes;
 mod oidc_providers;
 mod realm_script;
-mod interpolation;
 mod registration;
 mod saml;
-mod indigo_setting;
 mod yaml;
 
 use std::fs::File;
@@ -50,9 +50,9 @@ pub(crate) struct FromIndigoArgs {
 
 const FILE_FORMATS_HELP: &str = "\
 Files:
-  variables as systemd (EnvironmentFile), Docker (.env) and shells (export A=b) read them; INDIGO IAM's YAML files; Docker \
-    Compose; ConfigMaps, Secrets and containers of Kubernetes
-Secrets in them are not shown. With --out, what is printed is a shell script that makes the realm.";
+  environment files in the syntax of systemd (EnvironmentFile), Docker (.env) or a shell (export A=b); INDIGO IAM's YAML \
+    files; Docker Compose files; Kubernetes ConfigMaps, Secrets and containers
+Secrets in these files are never printed. With --out, the output is a shell script that creates the realm.";
 
 /// A line of the shell script that creates the realm.
 enum ScriptLine {

@@ -31,11 +31,13 @@ fn render_smtp_section(config: &IndigoConfig, issuer: &Issuer) -> String {
     let mut text = format!("\n[mail]\nhost = {}\nfrom = {}\n", toml_string(&host), toml_string(&from));
     let port = value("IAM_MAIL_PORT").and_then(|port| port.parse::<u16>().ok()).unwrap_or(25);
     if port != IMPLICIT_TLS_PORT {
-        let security_line = "# For a server on this machine that does not support TLS, use \"none\".\nsecurity = \"starttls\"\n";
+        let security_line =
+            "# For a server on this machine that does not support TLS, use \"none\".\nsecurity = \"starttls\"\n";
         text.extend(["port = ", &port.to_string(), "\n", security_line]);
     }
     if let Some(user) = value("IAM_MAIL_USERNAME") {
-        let password_line = "# Write the user's password into this file.\npassword_file = \"/etc/woad/mail.password\"\n";
+        let password_line =
+            "# Write the user's password into this file.\npassword_file = \"/etc/woad/mail.password\"\n";
         text.extend(["user = ", &toml_string(&user), "\n", password_line]);
     }
     text
@@ -45,7 +47,8 @@ fn render_smtp_section(config: &IndigoConfig, issuer: &Issuer) -> String {
 pub(super) fn render(config: &IndigoConfig, issuer: &Issuer) -> String {
     let value = |name: &str| config.get(name).map(|(_, value)| value);
     let advertise = toml_string(&format!("{}:7443", issuer.host_name()));
-    let (address, tls_lines) = if issuer.is_plain_http() { ("127.0.0.1", "plain = true\n") } else { ("0.0.0.0", CERTIFICATE_TOML) };
+    let (address, tls_lines) =
+        if issuer.is_plain_http() { ("127.0.0.1", "plain = true\n") } else { ("0.0.0.0", CERTIFICATE_TOML) };
     let mut text = format!(
         "# A Woad node that replaces INDIGO IAM. All keys: `woad config-reference`.\n\n[https]\nlisten = \
          [\"{address}:{}\"]\n{tls_lines}\n[peer]\nlisten = \"0.0.0.0:7443\"\n# This machine's own name, as the \

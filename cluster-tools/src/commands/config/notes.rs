@@ -7,7 +7,8 @@ use super::indigo_setting::{self, Translation};
 /// Substrings that mark a setting's name as that of a secret.
 const SECRET_NAME_PARTS: [&str; 2] = ["PASSWORD", "SECRET"];
 /// Secrets that appear in INDIGO IAM's documentation, or are its defaults.
-const EXAMPLE_SECRETS: [&str; 7] = ["define_me_please", "pwd", "password", "secret", "actuator-password", "iam", "changeme"];
+const EXAMPLE_SECRETS: [&str; 7] =
+    ["define_me_please", "pwd", "password", "secret", "actuator-password", "iam", "changeme"];
 /// The prefixes of names that only INDIGO IAM uses.
 const INDIGO_PREFIXES: [&str; 3] = ["IAM_", "VOMS_AA_", "profile="];
 
@@ -73,7 +74,9 @@ impl MigrationNotes {
     pub(super) fn into_lines(mut self, config: &IndigoConfig) -> Vec<ScriptLine> {
         self.warn_about_example_secrets(config);
         for (file, name) in &config.referenced_files {
-            self.add_action(format!("{file} refers to the file {name}, which has more settings: pass that file too, if you have not"));
+            self.add_action(format!(
+                "{file} refers to the file {name}, which has more settings: pass that file too, if you have not"
+            ));
         }
         for (referring, name) in config.unresolved_entries() {
             self.add_action(format!(
@@ -81,15 +84,23 @@ impl MigrationNotes {
                 referring.name, referring.location
             ));
         }
-        let [mut used, mut elsewhere, mut unsupported, mut not_applicable, mut foreign] = [(); 5].map(|()| OutcomeGroups::default());
+        let [mut used, mut elsewhere, mut unsupported, mut not_applicable, mut foreign] =
+            [(); 5].map(|()| OutcomeGroups::default());
         for entry in config.iter() {
             let Some(setting) = entry.setting else {
                 if config.is_referenced(&entry.name) {
                     used.add("referenced by other settings", &entry.name);
                 } else if let Some(suggestion) = indigo_setting::suggest_name(&entry.name) {
-                    self.add_action(format!("{} ({}) is not an INDIGO IAM setting; did you mean {suggestion}?", entry.name, entry.location));
-                } else if INDIGO_PREFIXES.iter().any(|start| entry.name.starts_with(start)) || entry.name.contains('.') {
-                    self.add_action(format!("{} ({}) is not a known setting, and was not read", entry.name, entry.location));
+                    self.add_action(format!(
+                        "{} ({}) is not an INDIGO IAM setting; did you mean {suggestion}?",
+                        entry.name, entry.location
+                    ));
+                } else if INDIGO_PREFIXES.iter().any(|start| entry.name.starts_with(start)) || entry.name.contains('.')
+                {
+                    self.add_action(format!(
+                        "{} ({}) is not a known setting, and was not read",
+                        entry.name, entry.location
+                    ));
                 } else {
                     foreign.add("not an INDIGO IAM setting", &entry.name);
                 }
@@ -107,7 +118,11 @@ impl MigrationNotes {
         let mut actions = Vec::new();
         if !self.actions.is_empty() {
             let lines = self.actions.into_iter().map(|line| format!("- {line}"));
-            actions = [String::new(), "ACTION REQUIRED".to_owned()].into_iter().chain(lines).map(ScriptLine::Comment).collect();
+            actions = [String::new(), "ACTION REQUIRED".to_owned()]
+                .into_iter()
+                .chain(lines)
+                .map(ScriptLine::Comment)
+                .collect();
         }
         [
             actions,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::ScriptLine;
 use super::indigo_config::IndigoConfig;
 use super::notes::MigrationNotes;
-use super::realm_script::{woadctl_line, slugify, is_truthy, to_args};
+use super::realm_script::{is_truthy, slugify, to_args, woadctl_line};
 
 /// The maximum length of an identity source's ID.
 const MAX_SOURCE_ID_LENGTH: usize = 32;
@@ -46,14 +46,23 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
             continue;
         }
         let trusted = value("IAM_OIDC_JIT_ACCOUNT_PROVISIONING_TRUSTED_IDPS");
-        let is_trusted =
-            ["", "all"].contains(&trusted.as_str()) || trusted.split(',').any(|entry| entry.trim() == property("issuer"));
+        let is_trusted = ["", "all"].contains(&trusted.as_str())
+            || trusted.split(',').any(|entry| entry.trim() == property("issuer"));
         let provisions_users = is_truthy(&value("IAM_OIDC_JIT_ACCOUNT_PROVISIONING_ENABLED")) && is_trusted;
         // Only one provider may use that redirect URI without sending `iss`.
         let callback = if steps.is_empty() { "indigo-without-iss" } else { "indigo" };
         let (file, scopes) = (format!("{source_id}.secret"), property("client.scope").replace(',', " "));
-        let mut line =
-            to_args(&["idm", "create", realm, &source_id, "--preset", "oidc", "--untested", "--client-secret-file", &file]);
+        let mut line = to_args(&[
+            "source",
+            "create",
+            realm,
+            &source_id,
+            "--preset",
+            "oidc",
+            "--untested",
+            "--client-secret-file",
+            &file,
+        ]);
         let options = [
             ("--issuer", property("issuer")),
             ("--client-id", property("client.clientid")),
@@ -72,8 +81,10 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
                 .filter(|(_, value)| !value.is_empty())
                 .flat_map(|(option, value)| to_args(&[option, value])),
         );
-        steps
-            .extend([ScriptLine::Comment(format!("First write this provider's client secret to {file}:")), woadctl_line(&line)]);
+        steps.extend([
+            ScriptLine::Comment(format!("First write this provider's client secret to {file}:")),
+            woadctl_line(&line),
+        ]);
     }
     if all.len() > 1 {
         notes.add_action(
@@ -82,7 +93,9 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
         );
     }
     if config.iter().any(|entry| entry.name.to_lowercase().contains("validator")) {
-        notes.add_action("validators are not translated: restrict who may sign in with woadctl idm update … --require".to_owned());
+        notes.add_action(
+            "validators are not translated: restrict who may sign in with woadctl source update … --require".to_owned(),
+        );
     }
     steps
 }

@@ -1,9 +1,9 @@
 //! Generates the commands that create the realm, which holds the settings that all nodes share.
 
 use super::indigo_config::IndigoConfig;
+use super::indigo_setting::{self, Translation};
 use super::issuer::Issuer;
 use super::notes::MigrationNotes;
-use super::indigo_setting::{self, Translation};
 use super::{ScriptLine, registration};
 
 /// The maximum length of a realm ID.
@@ -64,7 +64,9 @@ pub(super) fn translate_option(name: &str, syntax: &str, value: &str) -> Result<
             let choices: Vec<(&str, &str)> = parts.filter_map(|choice| choice.split_once('=')).collect();
             let chosen = choices.iter().find(|(indigo_value, _)| indigo_value.eq_ignore_ascii_case(value));
             let all = || choices.iter().map(|(indigo_value, _)| *indigo_value).collect::<Vec<_>>().join(", ");
-            chosen.map(|(_, woad_value)| vec![option, (*woad_value).to_owned()]).ok_or_else(|| format!("must be one of {} in Woad", all()))
+            chosen
+                .map(|(_, woad_value)| vec![option, (*woad_value).to_owned()])
+                .ok_or_else(|| format!("must be one of {} in Woad", all()))
         }
         "number" => {
             let mut number = || parts.next().and_then(|rule| rule.parse::<u64>().ok()).unwrap_or_default();
@@ -96,8 +98,10 @@ fn expiry_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Stri
     let mut days = |name: &'static str, fallback: u32, max: u32| {
         let Some((entry, value)) = config.get(name) else { return fallback };
         value.parse().ok().filter(|days| *days <= max).unwrap_or_else(|| {
-            let message =
-                format!("{} ({}) must be a number up to {max} in Woad; {fallback} is used instead", entry.name, entry.location);
+            let message = format!(
+                "{} ({}) must be a number up to {max} in Woad; {fallback} is used instead",
+                entry.name, entry.location
+            );
             notes.skip_setting(name, message);
             fallback
         })
@@ -116,7 +120,10 @@ fn login_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Strin
     let value = |name| config.get(name).map(|(_, value)| value.to_lowercase().replace('_', "-")).unwrap_or_default();
     let enabled_for = value("IAM_LOCAL_AUTHN_ENABLED_FOR");
     if enabled_for == "none" {
-        notes.add_action("password sign-in is disabled for all users in INDIGO IAM; in Woad, administrators can still use it".to_owned());
+        notes.add_action(
+            "password sign-in is disabled for all users in INDIGO IAM; in Woad, administrators can still use it"
+                .to_owned(),
+        );
     }
     let chosen = [
         ("--passwords-for-administrators-only", "true", ["vo-admins", "none"].contains(&enabled_for.as_str())),
@@ -135,7 +142,10 @@ fn realm_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Strin
         match translate_option(name, syntax, &value) {
             Ok(option) => argv.extend(option),
             Err(requirement) => {
-                notes.skip_setting(setting.name, format!("{} ({}) {requirement}; --{name} is omitted", entry.name, entry.location));
+                notes.skip_setting(
+                    setting.name,
+                    format!("{} ({}) {requirement}; --{name} is omitted", entry.name, entry.location),
+                );
             }
         }
     }
@@ -150,13 +160,17 @@ fn realm_options(config: &IndigoConfig, notes: &mut MigrationNotes) -> Vec<Strin
     }
     if let Some((_, delegated)) = config.get("IAM_AARC_PROFILE_URN_DELEGATED_NAMESPACE") {
         let nid = config.get("IAM_AARC_PROFILE_URN_NID").map_or_else(|| "geant".to_owned(), |(_, nid)| nid);
-        let subnamespaces = config.get("IAM_AARC_PROFILE_URN_SUBNAMESPACES").map(|(_, subnamespaces)| subnamespaces).unwrap_or_default();
+        let subnamespaces = config
+            .get("IAM_AARC_PROFILE_URN_SUBNAMESPACES")
+            .map(|(_, subnamespaces)| subnamespaces)
+            .unwrap_or_default();
         let parts = ["urn", &nid, &delegated].into_iter().chain(subnamespaces.split_whitespace());
         argv.extend(["--entitlement-namespace".to_owned(), parts.collect::<Vec<_>>().join(":")]);
     }
-    let included = [("AUTHORITIES", "authorities"), ("MANAGED_GROUPS", "managed-groups")]
-        .into_iter()
-        .filter(|(name, _)| config.get(&format!("IAM_SCIM_INCLUDE_{name}")).is_some_and(|(_, value)| is_truthy(&value)));
+    let included =
+        [("AUTHORITIES", "authorities"), ("MANAGED_GROUPS", "managed-groups")].into_iter().filter(|(name, _)| {
+            config.get(&format!("IAM_SCIM_INCLUDE_{name}")).is_some_and(|(_, value)| is_truthy(&value))
+        });
     let included: Vec<&str> = included.map(|(_, word)| word).collect();
     if !included.is_empty() {
         argv.extend(["--scim-include".to_owned(), included.join(" ")]);
@@ -237,12 +251,18 @@ fn vo_lines(config: &IndigoConfig, realm: &str, issuer: &Issuer, notes: &mut Mig
     if !value("VOMS_AA_USE_LEGACY_FQAN_ENCODING").is_some_and(|value| is_truthy(&value)) {
         line.push("--short-fqans".to_owned());
     }
-    let comment = "The VO. Host and port are those in the users' vomses files; its members are in the group of the same name:";
+    let comment =
+        "The VO. Host and port are those in the users' vomses files; its members are in the group of the same name:";
     vec![ScriptLine::Comment(comment.to_owned()), woadctl_line(&line)]
 }
 
 /// Returns the whole script.
-pub(super) fn build_script(config: &IndigoConfig, issuer: &Issuer, realm: Option<String>, notes: &mut MigrationNotes) -> Vec<ScriptLine> {
+pub(super) fn build_script(
+    config: &IndigoConfig,
+    issuer: &Issuer,
+    realm: Option<String>,
+    notes: &mut MigrationNotes,
+) -> Vec<ScriptLine> {
     let name = config.get("IAM_ORGANISATION_NAME").map(|(_, name)| name).unwrap_or_default();
     let derived = [slugify(&name), slugify(issuer.host_name())].into_iter().find(|id| !id.is_empty());
     let realm = realm.or(derived).unwrap_or_else(|| "iam".to_owned());
@@ -262,8 +282,12 @@ pub(super) fn build_script(config: &IndigoConfig, issuer: &Issuer, realm: Option
         );
     }
     let mut steps = vec![
-        ScriptLine::Comment("Settings that all nodes share: run this once, on any node, after `woadctl cluster init`.".to_owned()),
-        ScriptLine::Comment(format!("The realm ID, {realm}, cannot be changed later; use --realm-id to choose another.")),
+        ScriptLine::Comment(
+            "Settings that all nodes share: run this once, on any node, after `woadctl cluster init`.".to_owned(),
+        ),
+        ScriptLine::Comment(format!(
+            "The realm ID, {realm}, cannot be changed later; use --realm-id to choose another."
+        )),
         ScriptLine::Command("set -e".to_owned()),
         woadctl_line(&line),
     ];
@@ -274,6 +298,8 @@ pub(super) fn build_script(config: &IndigoConfig, issuer: &Issuer, realm: Option
     let exchanges = "INDIGO IAM lets every client with the grant type exchange tokens, unless its database says \
         otherwise. Woad denies exchanges until a policy permits them. woadctl import indigo imports the policies; \
         otherwise, this one permits the same:";
-    steps.extend([exchanges.to_owned(), format!("  woadctl exchange permit {realm}")].map(ScriptLine::Comment));
+    steps.extend(
+        [exchanges.to_owned(), format!("  woadctl exchange create {realm} --rule permit")].map(ScriptLine::Comment),
+    );
     steps
 }

@@ -17,7 +17,7 @@ pub(super) fn realm_options(config: &IndigoConfig, notes: &mut MigrationNotes) -
         match config.get("IAM_REGISTRATION_REQUIRE_EXTERNAL_AUTHENTICATION").filter(|(_, value)| is_truthy(value)) {
             Some((setting, _)) => notes.add_action(format!(
                 "users can register only after signing in at an external provider ({}, {}), which Woad cannot \
-                 require: registration is off. Invite users (woadctl invite), or let anyone request an account \
+                 require: registration is off. Invite users (woadctl invitation), or let anyone request an account \
                  (--registration approval)",
                 setting.name, setting.location
             )),
@@ -27,7 +27,9 @@ pub(super) fn realm_options(config: &IndigoConfig, notes: &mut MigrationNotes) -
     let (mut fields, mut groups) = (Vec::new(), Vec::new());
     for (name, value) in config.entries_under(PROPERTY_PREFIX) {
         let behaviour = FIELD_BEHAVIOURS.into_iter().find(|behaviour| value.eq_ignore_ascii_case(behaviour));
-        if let (Some(field), Some(behaviour)) = (FIELDS.into_iter().find(|field| name == behaviour_property(field)), behaviour) {
+        if let (Some(field), Some(behaviour)) =
+            (FIELDS.into_iter().find(|field| name == behaviour_property(field)), behaviour)
+        {
             fields.push(format!("{field}={behaviour}"));
         } else if name.starts_with("defaultgroups[") && name.ends_with("].name") && !value.contains(',') {
             groups.push(value);

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::ScriptLine;
 use super::indigo_config::IndigoConfig;
 use super::notes::MigrationNotes;
-use super::realm_script::{woadctl_line, is_truthy, to_args};
+use super::realm_script::{is_truthy, to_args, woadctl_line};
 
 const KEY_FILE: &str = "saml-key.pem";
 const SIGNERS_FILE: &str = "metadata-signers.pem";
@@ -45,7 +45,8 @@ fn read_feeds(config: &IndigoConfig, value: impl Fn(&'static str) -> String) -> 
 
 /// Returns the options that specify the metadata, and the step that the operator must take first.
 fn metadata_options(feeds: &[MetadataFeed], notes: &mut MigrationNotes) -> (Vec<String>, String) {
-    let (fetched, files): (Vec<&MetadataFeed>, Vec<&MetadataFeed>) = feeds.iter().partition(|feed| feed.location.starts_with("http"));
+    let (fetched, files): (Vec<&MetadataFeed>, Vec<&MetadataFeed>) =
+        feeds.iter().partition(|feed| feed.location.starts_with("http"));
     for file in files.iter().skip(usize::from(fetched.is_empty())) {
         notes.add_action(format!(
             "the SAML metadata in {} needs an identity source of its own: --preset saml --metadata-file",
@@ -53,7 +54,10 @@ fn metadata_options(feeds: &[MetadataFeed], notes: &mut MigrationNotes) -> (Vec<
         ));
     }
     if let (true, Some(file)) = (fetched.is_empty(), files.first()) {
-        let first = format!("Copy {} to {METADATA_FILE}; if it is a federation's metadata, see docs/saml.md.", file.location);
+        let first = format!(
+            "Copy {} to {METADATA_FILE}; if it is a federation's metadata, see docs/administer/saml.md.",
+            file.location
+        );
         return (to_args(&["--preset", "saml", "--metadata-file", METADATA_FILE]), first);
     }
     let mut options = to_args(&["--preset", "edugain", "--metadata-certificates-file", SIGNERS_FILE]);
@@ -99,12 +103,17 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
     let provisions_users = is_truthy(&value("IAM_SAML_JIT_ACCOUNT_PROVISIONING_ENABLED"));
     let trusts_all = value_or("IAM_SAML_JIT_ACCOUNT_PROVISIONING_TRUSTED_IDPS", "all") == "all";
     if provisions_users && !trusts_all {
-        notes.add_action("users of all identity providers must request an account: give the trusted providers an \
-            identity source with --newcomers create".to_owned());
+        notes.add_action(
+            "users of all identity providers must request an account: give the trusted providers an \
+            identity source with --newcomers create"
+                .to_owned(),
+        );
     }
     let name_id = value_or("IAM_SAML_NAMEID_POLICY", "transient").to_lowercase();
-    let (mut line, (sources, preparation)) =
-        (to_args(&["idm", "create", realm, "saml", "--untested", "--saml-key-file", KEY_FILE]), metadata_options(&feeds, notes));
+    let (mut line, (sources, preparation)) = (
+        to_args(&["source", "create", realm, "saml", "--untested", "--saml-key-file", KEY_FILE]),
+        metadata_options(&feeds, notes),
+    );
     line.extend(sources);
     let options = [
         ("--entity-id", value_or("IAM_SAML_ENTITY_ID", "urn:iam:iam-devel")),
@@ -130,7 +139,7 @@ pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut Migra
             .flat_map(|(option, value)| to_args(&[option, &value])),
     );
     let key = format!(
-        "Export the key {} of {} to {KEY_FILE}, as docs/saml.md shows.",
+        "Export the key {} of {} to {KEY_FILE}, as docs/administer/saml.md shows.",
         value_or("IAM_SAML_KEY_ID", "iam"),
         value_or("IAM_SAML_KEYSTORE", "the keystore")
     );

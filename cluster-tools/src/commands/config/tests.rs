@@ -53,7 +53,7 @@ fn the_documented_environment_gives_a_node_and_a_realm() {
     ];
     assert_eq!(woadctl_lines(&script), expected, "{script}");
     assert!(script.contains("--client-registration anyone") && !script.contains("s3cret"), "{script}");
-    assert!(script.contains("\n#   woadctl exchange permit iam-local-io\n"), "{script}");
+    assert!(script.contains("\n#   woadctl exchange create iam-local-io --rule permit\n"), "{script}");
     let node: toml::Table = node.parse().unwrap();
     assert_eq!(node["https"]["listen"][0].as_str(), Some("0.0.0.0:443"));
     assert_eq!(node["peer"]["advertise"].as_str(), Some("iam.local.io:7443"));
@@ -125,7 +125,10 @@ iam:
     assert!(woadctl_lines(&script)[0].contains(wanted), "{script}");
     let elsewhere = format!("{variables}IAM_REGISTRATION_REQUIRE_EXTERNAL_AUTHENTICATION=true\n");
     let (_, script) = translate_files(&[("iam.env", &elsewhere)]).unwrap();
-    assert!(!woadctl_lines(&script)[0].contains("--registration ") && script.contains("registration is off"), "{script}");
+    assert!(
+        !woadctl_lines(&script)[0].contains("--registration ") && script.contains("registration is off"),
+        "{script}"
+    );
 }
 
 /// INDIGO IAM counts the days until removal from the end time; Woad counts them from the suspension.
@@ -144,9 +147,9 @@ fn accounts_expire_on_the_same_days_as_before() {
         let made = woadctl_lines(&script)[0];
         match words {
             Some(words) => assert!(made.ends_with(&format!(" RS256 {words}")), "{settings}: {made}"),
-            None => assert!(!made.contains("days") && script.contains("an end date acts by itself"), "{script}"),
+            None => assert!(!made.contains("days") && script.contains("Woad always enforces the end time"), "{script}"),
         }
-        assert_eq!(script.contains("can be a number up to 36525 here"), settings.ends_with("many"), "{script}");
+        assert_eq!(script.contains("must be a number up to 36525 in Woad"), settings.ends_with("many"), "{script}");
     }
 }
 
@@ -169,9 +172,9 @@ fn yaml_files_add_settings_and_can_reference_variables() {
     let (_, script) = translate_files(&[("iam.env", env), ("application-oidc.yml", yaml)]).unwrap();
     let expected = "woadctl realm create example --issuer https://iam.example.org/ --display-name Example";
     assert!(woadctl_lines(&script)[0].starts_with(expected), "{script}");
-    assert!(script.contains("provider 1 of oidc.providers lacks its name, issuer or client id"), "{script}");
+    assert!(script.contains("provider 1 of oidc.providers has no name, issuer or client ID"), "{script}");
     assert!(
-        script.contains("where other settings name it (IAM_CILOGON_SECRET)\n") && !script.contains("s3cret"),
+        script.contains("referenced by other settings (IAM_CILOGON_SECRET)\n") && !script.contains("s3cret"),
         "{script}"
     );
 }
@@ -184,7 +187,10 @@ fn providers_become_identity_sources_with_indigos_redirect_uri() {
     let (_, script) = translate_files(&[("iam.env", &env), ("application-oidc.yml", yaml)]).unwrap();
     let expected = " cilogon --preset oidc --untested --client-secret-file cilogon.secret --issuer https://cilogon.org --client-id ours \
                     --scopes 'openid email' --callback indigo-without-iss --newcomers create --vouches-for 0";
-    assert!(woadctl_lines(&script).iter().any(|line| line.ends_with(expected)) && !script.contains("s3cret"), "{script}");
+    assert!(
+        woadctl_lines(&script).iter().any(|line| line.ends_with(expected)) && !script.contains("s3cret"),
+        "{script}"
+    );
 }
 
 #[test]
@@ -207,7 +213,7 @@ fn docker_compose_passes_variables_through() {
                    IAM_ISSUER: https://${IAM_HOST}\n";
     let (_, script) = translate_files(&[(".env", "IAM_HOST=iam.example.org\n"), ("compose.yml", compose)]).unwrap();
     assert!(woadctl_lines(&script)[0].contains(" --issuer https://iam.example.org/ "), "{script}");
-    assert!(script.contains("# - compose.yml names the file more.env"), "{script}");
+    assert!(script.contains("# - compose.yml refers to the file more.env"), "{script}");
 }
 
 #[test]
@@ -224,8 +230,12 @@ fn references_are_resolved_in_every_syntax() {
         ("IAM_ORGANISATION_NAME=${ORG:?name the VO}", "iam-example-org --issuer https://iam.example.org/ --access"),
     ] {
         let (_, script) = translate_files(&[("iam.env", &format!("IAM_HOST=iam.example.org\n{settings}\n"))]).unwrap();
-        assert!(woadctl_lines(&script)[0].starts_with(&format!("woadctl realm create {created}")), "{settings}: {script}");
-        let error = "IAM_ORGANISATION_NAME (iam.env:2) refers to ORG, which no file here has, and was not read";
+        assert!(
+            woadctl_lines(&script)[0].starts_with(&format!("woadctl realm create {created}")),
+            "{settings}: {script}"
+        );
+        let error =
+            "IAM_ORGANISATION_NAME (iam.env:2) refers to ORG, which none of these files defines, and was not read";
         assert_eq!(script.contains(error), settings.contains("ORG:"), "{script}");
     }
 }
@@ -237,15 +247,15 @@ fn required_actions_are_reported_with_their_line() {
                     IAM_JWK_DEFAULT_JWS_ALGORITHM=PS512\nIAM_TOTP_MFA_PASSWORD_TO_ENCRYPT_AND_DECRYPT=define_me_please\n";
     let (_, script) = translate_files(&[("iam.env", settings)]).unwrap();
     for told in [
-        "IAM_ISSUER (iam.env:1) is http, which Woad does not serve",
-        "IAM_LOGO_HEIGTH (iam.env:2) is no setting of INDIGO IAM; is IAM_LOGO_HEIGHT meant?",
-        "IAM_DB_PASSWORD (iam.env:3) is an example that everybody knows",
-        "IAM_NEW_THING (iam.env:4) is no setting that is known",
-        "not of INDIGO IAM (TZ)",
-        "IAM_KEY_STORE_LOCATION (iam.env:6) is the keystore that INDIGO IAM is distributed with",
-        "IAM_DEFAULT_REFRESH_TOKEN_VALIDITY_SECONDS (iam.env:7) can be a number from 1 to 34560000 here",
-        "IAM_JWK_DEFAULT_JWS_ALGORITHM (iam.env:8) can be RS256, ES256 here",
-        "IAM_TOTP_MFA_PASSWORD_TO_ENCRYPT_AND_DECRYPT (iam.env:9) is an example that everybody knows",
+        "IAM_ISSUER (iam.env:1) uses http, which Woad does not serve",
+        "IAM_LOGO_HEIGTH (iam.env:2) is not an INDIGO IAM setting; did you mean IAM_LOGO_HEIGHT?",
+        "IAM_DB_PASSWORD (iam.env:3) is a publicly known example value",
+        "IAM_NEW_THING (iam.env:4) is not a known setting",
+        "not an INDIGO IAM setting (TZ)",
+        "IAM_KEY_STORE_LOCATION (iam.env:6) is the keystore that ships with INDIGO IAM",
+        "IAM_DEFAULT_REFRESH_TOKEN_VALIDITY_SECONDS (iam.env:7) must be a number from 1 to 34560000 in Woad",
+        "IAM_JWK_DEFAULT_JWS_ALGORITHM (iam.env:8) must be one of RS256, ES256 in Woad",
+        "IAM_TOTP_MFA_PASSWORD_TO_ENCRYPT_AND_DECRYPT (iam.env:9) is a publicly known example value",
     ] {
         assert!(script.contains(&format!("# - {told}")), "{told}: {script}");
     }
@@ -255,14 +265,15 @@ fn required_actions_are_reported_with_their_line() {
 #[test]
 fn invalid_issuer_is_reported_by_name_and_not_quoted() {
     for (settings, reason) in [
-        ("TZ=UTC", "name none of IAM_ISSUER, IAM_BASE_URL and IAM_HOST"),
+        ("TZ=UTC", "define none of IAM_ISSUER, IAM_BASE_URL and IAM_HOST"),
         ("IAM_ISSUER=https://a.example/iam", "IAM_ISSUER (iam.env:1) has a path"),
-        ("IAM_ISSUER=https://ann:s3cret@a.example/", "IAM_ISSUER (iam.env:1) must hold no name or password"),
-        ("IAM_ISSUER=s3cret word", "IAM_ISSUER (iam.env:1) is not the address of a host"),
+        ("IAM_ISSUER=https://ann:s3cret@a.example/", "IAM_ISSUER (iam.env:1) must not contain a user name or password"),
+        ("IAM_ISSUER=s3cret word", "IAM_ISSUER (iam.env:1) is not a URL such as"),
     ] {
         let text = translate_files(&[("iam.env", settings)]).unwrap_err();
         assert!(
-            text.contains(reason) || text.replace("/tmp/", "").contains(reason.split_once(") ").map_or(reason, |(_, reason)| reason)),
+            text.contains(reason)
+                || text.replace("/tmp/", "").contains(reason.split_once(") ").map_or(reason, |(_, reason)| reason)),
             "{text}"
         );
         assert!(!text.contains("s3cret"), "{text}");

@@ -32,7 +32,11 @@ pub(super) enum YamlFileError {
 /// # Errors
 /// When the file cannot be parsed: see [`YamlFileError`].
 pub(super) fn parse(text: &str) -> Result<Vec<YamlEntry>, YamlFileError> {
-    let to_error = |error: yaml_serde::Error| error.location().map_or(YamlFileError::UnrecognisedFormat, |position| YamlFileError::InvalidLine(position.line()));
+    let to_error = |error: yaml_serde::Error| {
+        error
+            .location()
+            .map_or(YamlFileError::UnrecognisedFormat, |position| YamlFileError::InvalidLine(position.line()))
+    };
     let mut entries = Vec::new();
     for document in Deserializer::from_str(text) {
         let mut document = Value::deserialize(document).map_err(to_error)?;
@@ -93,10 +97,13 @@ fn collect_container_env(value: &Value, entries: &mut Vec<YamlEntry>) {
         match (name.as_str().unwrap_or_default(), part) {
             ("data" | "stringData", Value::Mapping(files)) => collect_data(files, is_secret && name == "data", entries),
             ("environment" | "env", Value::Mapping(variables)) => {
-                let variable = |(name, value)| Some(YamlEntry::Variable(scalar_to_string(name)?, scalar_to_string(value)?));
+                let variable =
+                    |(name, value)| Some(YamlEntry::Variable(scalar_to_string(name)?, scalar_to_string(value)?));
                 entries.extend(variables.iter().filter_map(variable));
             }
-            ("environment" | "env", Value::Sequence(variables)) => entries.extend(variables.iter().filter_map(parse_env_item)),
+            ("environment" | "env", Value::Sequence(variables)) => {
+                entries.extend(variables.iter().filter_map(parse_env_item))
+            }
             ("env_file", part) => collect_env_files(part, entries),
             _ => collect_container_env(part, entries),
         }
@@ -107,7 +114,9 @@ fn collect_container_env(value: &Value, entries: &mut Vec<YamlEntry>) {
 fn collect_env_files(value: &Value, entries: &mut Vec<YamlEntry>) {
     match value {
         Value::Sequence(parts) => parts.iter().for_each(|part| collect_env_files(part, entries)),
-        Value::Mapping(parts) => entries.extend(parts.get("path").and_then(scalar_to_string).map(YamlEntry::FileReference)),
+        Value::Mapping(parts) => {
+            entries.extend(parts.get("path").and_then(scalar_to_string).map(YamlEntry::FileReference))
+        }
         value => entries.extend(scalar_to_string(value).map(YamlEntry::FileReference)),
     }
 }

@@ -9,10 +9,12 @@ use serde_json::Value;
 
 use crate::commands::OperatorContext;
 use crate::error::CliError;
-use crate::import::records::{DEFAULT_CONCURRENCY, RecordImporter, RecordKind, Progress, ImportTotals, read_json_lines, sheet};
+use crate::import::records::{
+    DEFAULT_CONCURRENCY, ImportTotals, Progress, RecordImporter, RecordKind, read_json_lines, sheet,
+};
 use crate::input;
 use crate::output::print_note;
-use crate::table::{format_cell, render_columns, array_field};
+use crate::table::{array_field, format_cell, render_columns};
 
 /// The maximum number of concurrent requests. More would only queue at the node.
 const PARALLEL_LIMIT: i64 = 64;
@@ -37,7 +39,9 @@ pub(super) struct ImportLinesArgs {
 
 pub(super) fn parse_parallelism(text: &str) -> Result<usize, String> {
     let number = text.parse::<i64>().ok().filter(|number| (1..=PARALLEL_LIMIT).contains(number));
-    number.and_then(|number| usize::try_from(number).ok()).ok_or_else(|| format!("must be between 1 and {PARALLEL_LIMIT}"))
+    number
+        .and_then(|number| usize::try_from(number).ok())
+        .ok_or_else(|| format!("must be between 1 and {PARALLEL_LIMIT}"))
 }
 
 fn render_summary(response: &Value) -> String {
@@ -74,7 +78,8 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportLinesArgs) -> Re
         is_sheet = sheet::is_sheet(start.get(read..).unwrap_or_default());
     }
     let file = start.as_slice().chain(file);
-    let (lines, invalid_lines) = if is_sheet == Some(true) { sheet::read(file) } else { read_json_lines(file) }.map_err(file_error)?;
+    let (lines, invalid_lines) =
+        if is_sheet == Some(true) { sheet::read(file) } else { read_json_lines(file) }.map_err(file_error)?;
     let mut tally = ImportTotals::new(invalid_lines);
     let progress = Progress::new(print_note);
     let import = RecordImporter {

@@ -14,7 +14,7 @@ use crate::error::CliError;
 use crate::import::records::{DEFAULT_CONCURRENCY, Progress};
 use crate::import::{ImportReport, PlanSender, file, indigo, keycloak, scim, voms};
 use crate::output::print_note;
-use crate::table::{format_cell, is_true, array_field};
+use crate::table::{array_field, format_cell, is_true};
 
 #[derive(Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
@@ -63,13 +63,22 @@ struct ImportOptions {
 
 /// Returns the IDs of the realm's users, by the labels that hold their VOMS Admin numbers. INDIGO IAM's importer sets
 /// the same labels.
-async fn load_voms_user_ids(operator: &OperatorContext, realm: &str) -> Result<BTreeMap<(String, String), String>, CliError> {
-    let (mut pages, mut all) =
-        (Paginator::new(&operator.admin, "users", || ApiCall::new(&user::LIST, &[realm])).with_retries(), BTreeMap::new());
+async fn load_voms_user_ids(
+    operator: &OperatorContext,
+    realm: &str,
+) -> Result<BTreeMap<(String, String), String>, CliError> {
+    let (mut pages, mut all) = (
+        Paginator::new(&operator.admin, "users", || ApiCall::new(&user::LIST, &[realm])).with_retries(),
+        BTreeMap::new(),
+    );
     while let Some(page) = pages.next_page().await? {
         for user in &page {
-            let labels = array_field(user, "labels").iter().filter(|label| format_cell(label, "name").starts_with("voms."));
-            all.extend(labels.map(|label| ((format_cell(label, "name"), format_cell(label, "value")), format_cell(user, "id"))));
+            let labels =
+                array_field(user, "labels").iter().filter(|label| format_cell(label, "name").starts_with("voms."));
+            all.extend(
+                labels
+                    .map(|label| ((format_cell(label, "name"), format_cell(label, "value")), format_cell(user, "id"))),
+            );
         }
     }
     Ok(all)
@@ -77,8 +86,9 @@ async fn load_voms_user_ids(operator: &OperatorContext, realm: &str) -> Result<B
 
 pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<(), CliError> {
     let Some(source) = args.source else {
-        let lines =
-            args.lines.ok_or_else(|| CliError::Usage("no source specified; woadctl import --help lists what can be imported".to_owned()))?;
+        let lines = args.lines.ok_or_else(|| {
+            CliError::Usage("no source specified; woadctl import --help lists what can be imported".to_owned())
+        })?;
         return lines::run(operator, lines).await;
     };
     let (ImportCommand::Indigo(ImportSourceArgs { how: options, .. })
@@ -88,8 +98,12 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
     | ImportCommand::Scim(ImportSourceArgs { how: options, .. })) = &source;
     let realm = operator.admin.call_with_retries(|| ApiCall::new(&realm::SHOW, &[&options.realm])).await?;
     let mut plan = match &source {
-        ImportCommand::Indigo(args) => indigo::build_plan(&args.source, jiff::Timestamp::now().as_millisecond().unsigned_abs())?,
-        ImportCommand::Voms(args) => voms::build_plan(&args.source, &load_voms_user_ids(operator, &options.realm).await?)?,
+        ImportCommand::Indigo(args) => {
+            indigo::build_plan(&args.source, jiff::Timestamp::now().as_millisecond().unsigned_abs())?
+        }
+        ImportCommand::Voms(args) => {
+            voms::build_plan(&args.source, &load_voms_user_ids(operator, &options.realm).await?)?
+        }
         ImportCommand::Keycloak(args) => keycloak::build_plan(&args.source, &format_cell(&realm, "issuer"))?,
         ImportCommand::File(args) => file::build_plan(&args.source)?,
         ImportCommand::Scim(args) => scim::build_plan(&args.source).await?,
@@ -111,9 +125,13 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
     };
     let result = sender.run(&mut plan).await;
     operator.output.print(&plan.report.sort_and_serialize(options.dry_run), ImportReport::render)?;
-    result.inspect_err(|_| print_note("interrupted; what was imported is kept, and the same command resumes from there"))?;
+    result.inspect_err(|_| {
+        print_note("interrupted; what was imported is kept, and the same command resumes from there")
+    })?;
     if plan.report.has_existing_users() {
-        print_note("records from an earlier run are kept, even if they have since been deleted or revoked at the source");
+        print_note(
+            "records from an earlier run are kept, even if they have since been deleted or revoked at the source",
+        );
     }
     match plan.report.not_imported_count() {
         0 => Ok(()),

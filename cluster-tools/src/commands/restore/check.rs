@@ -12,7 +12,7 @@ use super::tokens::sign_and_verify;
 use crate::admin::ApiCall;
 use crate::commands::cluster::doctor;
 use crate::error::CliError;
-use crate::table::{format_cell, array_field};
+use crate::table::{array_field, format_cell};
 
 /// The result of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -69,7 +69,12 @@ fn check_replay(report: &Value) -> DrillCheck {
         return DrillCheck::new(CHECK_NAME, CheckVerdict::Skipped, "no older backup and log lead to this one", 0.0);
     };
     let details = format!("{} and {} log segments", format_cell(replay, "from"), format_cell(replay, "segments"));
-    DrillCheck::new(CHECK_NAME, CheckVerdict::Holds, details, replay.get("seconds").and_then(Value::as_f64).unwrap_or_default())
+    DrillCheck::new(
+        CHECK_NAME,
+        CheckVerdict::Holds,
+        details,
+        replay.get("seconds").and_then(Value::as_f64).unwrap_or_default(),
+    )
 }
 
 /// Reports a check that the restore ran itself. The list `name` in its report holds the errors, and `details` describes
@@ -89,7 +94,12 @@ fn check_consistency(report: &Value) -> DrillCheck {
 }
 
 fn check_audit_chains(report: &Value) -> DrillCheck {
-    check_from_report("the audit chains hold", report, "broken_chains", format!("{} events", format_cell(report, "audit_events")))
+    check_from_report(
+        "the audit chains hold",
+        report,
+        "broken_chains",
+        format!("{} events", format_cell(report, "audit_events")),
+    )
 }
 
 async fn check_health(copy: &RestoredCopy) -> Result<String, CliError> {
@@ -124,10 +134,13 @@ async fn check_tokens(copy: &RestoredCopy) -> Result<String, CliError> {
     let realms = list_realms(copy).await?;
     if copy.report.get("realms") != Some(&json!(realms.len())) {
         let (served, restored) = (realms.len(), format_cell(&copy.report, "realms"));
-        return Err(CliError::ReplicaMismatch(format!("the node serves {served} realms, but {restored} were restored")));
+        return Err(CliError::ReplicaMismatch(format!(
+            "the node serves {served} realms, but {restored} were restored"
+        )));
     }
     for realm in &realms {
-        let failed = |reason: String| CliError::ReplicaMismatch(format!("realm {}: {reason}", format_cell(realm, "id")));
+        let failed =
+            |reason: String| CliError::ReplicaMismatch(format!("realm {}: {reason}", format_cell(realm, "id")));
         sign_and_verify(copy, realm).await.map_err(failed)?;
     }
     Ok(format!("a new token in each of {} realms", realms.len()))
@@ -153,7 +166,10 @@ mod tests {
         assert_eq!(check_replay(&json!({ "proven": null })).verdict, CheckVerdict::Skipped);
         let proof = json!({ "proven": { "from": "b1", "segments": 2, "seconds": 1.5 } });
         let passed = check_replay(&proof);
-        assert_eq!((passed.verdict, passed.seen.as_str(), passed.seconds), (CheckVerdict::Holds, "b1 and 2 pieces of log", 1.5));
+        assert_eq!(
+            (passed.verdict, passed.seen.as_str(), passed.seconds),
+            (CheckVerdict::Holds, "b1 and 2 log segments", 1.5)
+        );
         let broken = check_consistency(&json!({ "faults": ["one", "two"] }));
         assert_eq!((broken.verdict, broken.seen.as_str()), (CheckVerdict::Fails, "one; two"));
     }

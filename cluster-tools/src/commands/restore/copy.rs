@@ -20,11 +20,11 @@ use super::source::RestoreSourceArgs;
 use crate::admin::{AdminClient, ApiCall};
 use crate::commands::OperatorContext;
 use crate::commands::backup::target::TargetLocation;
-use crate::demo::{PortReservation, NodePorts, Watchdog, wait_for_shutdown_signal};
+use crate::demo::{NodePorts, PortReservation, Watchdog, wait_for_shutdown_signal};
 use crate::error::CliError;
-use crate::timestamp::format_end_of_day;
 use crate::output::{OutputFormat, print_note};
 use crate::private_file;
+use crate::timestamp::format_end_of_day;
 
 /// The interval at which the node is polled until it is the leader.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -85,7 +85,8 @@ pub(crate) async fn with_restored_copy<T>(
     context: &OperatorContext,
     work: impl AsyncFnOnce(&RestoredCopy) -> Result<T, CliError>,
 ) -> Result<T, CliError> {
-    let (binary, location, output) = (source.find_node_binary()?, source.resolve_target(context).await?, context.output);
+    let (binary, location, output) =
+        (source.find_node_binary()?, source.resolve_target(context).await?, context.output);
     let mut scratch = None;
     let outcome = tokio::select! {
         // Install the signal handlers before creating anything that a signal could leave behind.
@@ -104,7 +105,11 @@ pub(crate) async fn with_restored_copy<T>(
 }
 
 impl ScratchNode {
-    async fn create(source: &RestoreSourceArgs, location: &TargetLocation, keep: Option<&Path>) -> Result<Self, CliError> {
+    async fn create(
+        source: &RestoreSourceArgs,
+        location: &TargetLocation,
+        keep: Option<&Path>,
+    ) -> Result<Self, CliError> {
         let (ports, reservation) = NodePorts::reserve().map_err(|error| CliError::Backup(error.to_string()))?;
         let (dir, path) = match keep {
             None => {
@@ -182,7 +187,8 @@ impl ScratchNode {
         self.run_restore(command).await?;
         let restored_in = started.elapsed();
         let file_error = |source| CliError::File { path: report.clone(), source };
-        let report = serde_json::from_slice(&fs::read(&report).map_err(file_error)?).map_err(|_| CliError::InvalidResponse)?;
+        let report =
+            serde_json::from_slice(&fs::read(&report).map_err(file_error)?).map_err(|_| CliError::InvalidResponse)?;
 
         let started = Instant::now();
         self.start(binary, &config)?;

@@ -6,7 +6,7 @@ use std::time::Instant;
 use clap::Args;
 use serde_json::{Value, json};
 
-use super::check::{self, DrillCheck, CheckVerdict};
+use super::check::{self, CheckVerdict, DrillCheck};
 use super::copy::{CopyOptions, with_restored_copy};
 use super::source::RestoreSourceArgs;
 use crate::commands::OperatorContext;
@@ -20,7 +20,7 @@ pub(crate) struct DrillArgs {
     source: RestoreSourceArgs,
     /// Keep the copy in this new directory, with the configuration that it ran with. It contains all secrets of the
     /// cluster.
-    #[arg(long, value_name = "FOLDER", conflicts_with = "scratch")]
+    #[arg(long, value_name = "DIR", conflicts_with = "scratch")]
     keep: Option<PathBuf>,
 }
 
@@ -70,7 +70,7 @@ fn render_report(report: &Value, checks: &[DrillCheck]) -> String {
         };
         vec![check.what.to_owned(), verdict.to_owned(), format!("{:.1} s", check.seconds), check.seen.clone()]
     });
-    let checks = render_columns(&["CHECK", "HOLDS", "TOOK", "SEEN"], &rows.collect::<Vec<_>>());
+    let checks = render_columns(&["CHECK", "PASSED", "DURATION", "DETAILS"], &rows.collect::<Vec<_>>());
     let verdict = if report.get("restorable") == Some(&json!(true)) {
         "the backup can be restored"
     } else {

@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use serde_json::Value;
 use tempfile::TempDir;
-use woad_backup::{TargetAddress, IncarnationBackups};
+use woad_backup::{IncarnationBackups, TargetAddress};
 
 use crate::commands::OperatorContext;
-use crate::commands::backup::target::{TargetLocation, ObjectStoreArgs, parse_address, backup_error};
+use crate::commands::backup::target::{ObjectStoreArgs, TargetLocation, backup_error, parse_address};
 use crate::error::CliError;
 use crate::units;
 
@@ -25,7 +25,7 @@ const FALLBACK_TEMP_DIR: &str = "/var/tmp";
 pub(crate) struct RestoreSourceArgs {
     /// Backup target: a directory, or `s3://BUCKET/PREFIX`. Nothing is written there. Default: the target of the
     /// cluster's backup schedule.
-    #[arg(long, value_name = "PLACE", value_parser = parse_address)]
+    #[arg(long, value_name = "TARGET", value_parser = parse_address)]
     from: Option<TargetAddress>,
     /// Recovery bundle that opens the backup.
     #[arg(long, value_name = "FILE")]
@@ -41,7 +41,7 @@ pub(crate) struct RestoreSourceArgs {
     pub(super) until: Option<String>,
     /// Directory on a disk with enough space for the restored state, which is removed afterwards. Default: the
     /// temporary directory, or else /var/tmp.
-    #[arg(long, value_name = "FOLDER")]
+    #[arg(long, value_name = "DIR")]
     pub(super) scratch: Option<PathBuf>,
     /// Path of the node binary. Default: `woad` next to this program.
     #[arg(long, value_name = "PATH")]
@@ -65,7 +65,10 @@ impl RestoreSourceArgs {
         if path.is_file() {
             return Ok(path);
         }
-        Err(CliError::Usage(format!("{} does not exist; pass the path of the node binary with --node-binary", path.display())))
+        Err(CliError::Usage(format!(
+            "{} does not exist; pass the path of the node binary with --node-binary",
+            path.display()
+        )))
     }
 
     /// Creates a private directory on a disk with enough free space.
@@ -84,7 +87,7 @@ impl RestoreSourceArgs {
             }
         }
         Err(CliError::Usage(format!(
-            "the restored state may need {}, but {}; pass a directory with more space: --scratch FOLDER",
+            "the restored state may need {}, but {}; pass a directory with more space: --scratch DIR",
             units::format_bytes(required),
             attempts.join(", ")
         )))
@@ -99,7 +102,9 @@ impl RestoreSourceArgs {
             Some(bundle.get("cluster_id")?.as_str()?.to_owned())
         };
         let cluster = self.cluster.clone().or_else(from_bundle).unwrap_or_default().trim().to_ascii_lowercase();
-        let largest = |incarnation: &IncarnationBackups| incarnation.backups.iter().map(|backup| backup.manifest.plain_bytes).max();
+        let largest = |incarnation: &IncarnationBackups| {
+            incarnation.backups.iter().map(|backup| backup.manifest.plain_bytes).max()
+        };
         // If there is no such backup, the restore itself reports that.
         let state = catalogue.find_incarnation(&cluster).and_then(largest).unwrap_or_default();
         Ok(state.saturating_mul(STATE_COPIES).saturating_add(OVERHEAD_BYTES))

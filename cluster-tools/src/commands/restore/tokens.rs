@@ -11,7 +11,7 @@ use woad_admin_api::client::CREATE;
 
 use super::copy::RestoredCopy;
 use crate::admin::ApiCall;
-use crate::table::{format_cell, array_field};
+use crate::table::{array_field, format_cell};
 
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The scope of the test token. It grants nothing useful, and every realm knows it.
@@ -28,14 +28,16 @@ pub(super) async fn sign_and_verify(copy: &RestoredCopy, realm: &Value) -> Resul
     let secret = created.get("client_secret").and_then(Value::as_str);
     let (Some(id), Some(secret)) = (id, secret) else { return Err("the new client has no secret".to_owned()) };
 
-    let http = Client::builder().timeout(RESPONSE_TIMEOUT).no_proxy().redirect(redirect::Policy::none()).retry(retry::never());
+    let http =
+        Client::builder().timeout(RESPONSE_TIMEOUT).no_proxy().redirect(redirect::Policy::none()).retry(retry::never());
     let http = http.build().map_err(|error| error.to_string())?;
     let hosts = array_field(realm, "hosts");
     let host = hosts.first().and_then(Value::as_str).ok_or("the realm has no host name")?;
     // Send the realm's host name only in the header, so that there is no DNS lookup and the request goes to the copy.
     let url = |path: &str| format!("http://{}{path}", copy.http);
     let form = [("grant_type", "client_credentials"), ("scope", SCOPE)];
-    let issued = send_for_json(http.post(url("/token")).header(HOST, host).basic_auth(id, Some(secret)).form(&form)).await?;
+    let issued =
+        send_for_json(http.post(url("/token")).header(HOST, host).basic_auth(id, Some(secret)).form(&form)).await?;
     let keys = send_for_json(http.get(url("/jwk")).header(HOST, host)).await?;
     let token = issued.get("access_token").and_then(Value::as_str).ok_or("no access token was issued")?;
     verify_token(token, keys, &format_cell(realm, "issuer"))
@@ -49,7 +51,10 @@ async fn send_for_json(request: RequestBuilder) -> Result<Value, String> {
         return Ok(body);
     }
     // Never include the whole body, which might contain a secret.
-    Err(format!("{path} responded with {status} {}", body.get("error_description").map(Value::to_string).unwrap_or_default()))
+    Err(format!(
+        "{path} responded with {status} {}",
+        body.get("error_description").map(Value::to_string).unwrap_or_default()
+    ))
 }
 
 fn verify_token(token: &str, keys: Value, issuer: &str) -> Result<(), String> {

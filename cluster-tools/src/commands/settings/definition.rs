@@ -44,11 +44,26 @@ pub(super) const SETTINGS: [ClusterSetting; 9] = [
     define("backup.every", "every_seconds", ValueKind::Duration, "time between full backups; default 1d"),
     define("backup.keep", "keep", ValueKind::Number, "number of backups to keep; default 7"),
     define("backup.keep_for", "keep_for_seconds", ValueKind::Duration, "how long to keep backups; default: no limit"),
-    define("backup.ship_log", "ship_log_seconds", ValueKind::Duration, "how often to ship new log entries; default 60s"),
+    define(
+        "backup.ship_log",
+        "ship_log_seconds",
+        ValueKind::Duration,
+        "how often to ship new log entries; default 60s",
+    ),
     define("backup.log_cap", "log_cap_bytes", ValueKind::Size, "maximum unshipped log on a node; default 4GiB"),
     define("backup.recipients", "recipients", ValueKind::TextList, "additional public keys (age1…) that open backups"),
-    define("backup.credentials_file", "credentials_file", ValueKind::Text, "file on every node with the S3 credentials"),
-    define("backup.drill_every", "drill_every_seconds", ValueKind::Duration, "time between restore drills; default: none"),
+    define(
+        "backup.credentials_file",
+        "credentials_file",
+        ValueKind::Text,
+        "file on every node with the S3 credentials",
+    ),
+    define(
+        "backup.drill_every",
+        "drill_every_seconds",
+        ValueKind::Duration,
+        "time between restore drills; default: none",
+    ),
 ];
 
 /// The target of a name: the whole backup schedule, or one setting.
@@ -83,11 +98,15 @@ pub(super) fn find_by_name(name: &str) -> Result<SettingTarget, CliError> {
         return Ok(SettingTarget::Setting(setting));
     }
     let last_segment = |name: &str| name.rsplit('.').next().unwrap_or_default().to_owned();
-    let similarity = |setting: &ClusterSetting| strsim::jaro(&last_segment(&normalised), &last_segment(&normalise_name(setting.name)));
+    let similarity = |setting: &ClusterSetting| {
+        strsim::jaro(&last_segment(&normalised), &last_segment(&normalise_name(setting.name)))
+    };
     let nearest = SETTINGS.iter().max_by(|one, other| similarity(one).total_cmp(&similarity(other)));
     let text = match nearest.filter(|setting| similarity(setting) > MIN_SIMILARITY) {
         Some(setting) => format!("there is no setting {}; did you mean {}?", name.escape_default(), setting.name),
-        None => format!("there is no such setting; the settings are {}", SETTINGS.map(|setting| setting.name).join(", ")),
+        None => {
+            format!("there is no such setting; the settings are {}", SETTINGS.map(|setting| setting.name).join(", "))
+        }
     };
     Err(CliError::Usage(text))
 }
@@ -139,8 +158,11 @@ impl ClusterSetting {
             ValueKind::Number => text.parse::<u32>().map_err(|_| invalid("expected a whole number such as 7"))?.into(),
             ValueKind::Duration => {
                 // Try lower case only as a fallback, because `M` is a month and `m` a minute.
-                let time = parse_duration_up_to(MAX_DURATION, text).or_else(|reason| parse_duration_up_to(MAX_DURATION, &text.to_lowercase()).map_err(|_| reason));
-                time.map_err(|reason| invalid(&format!("expected a duration such as 24h or 30 days: {reason}")))?.as_secs().into()
+                let time = parse_duration_up_to(MAX_DURATION, text)
+                    .or_else(|reason| parse_duration_up_to(MAX_DURATION, &text.to_lowercase()).map_err(|_| reason));
+                time.map_err(|reason| invalid(&format!("expected a duration such as 24h or 30 days: {reason}")))?
+                    .as_secs()
+                    .into()
             }
             ValueKind::Size => {
                 parse_size::parse_size(text).map_err(|_| invalid("expected a size such as 4GiB or 4096MB"))?.into()
@@ -201,17 +223,17 @@ mod tests {
     #[test]
     fn invalid_changes_are_rejected_with_their_cause() {
         for (line, reason) in [
-            ("backup.keep", "NAME=VALUE is needed"),
-            ("s3://key:s3cret@bucket", "NAME=VALUE is needed"),
-            ("s3cret=", "there is no such setting; there are backup.to, "),
-            ("backup.evry=24h", "there is no setting backup.evry; is backup.every meant?"),
-            ("keep=7", "there is no setting keep; is backup.keep meant?"),
+            ("backup.keep", "expected NAME=VALUE"),
+            ("s3://key:s3cret@bucket", "expected NAME=VALUE"),
+            ("s3cret=", "there is no such setting; the settings are backup.to, "),
+            ("backup.evry=24h", "there is no setting backup.evry; did you mean backup.every?"),
+            ("keep=7", "there is no setting keep; did you mean backup.keep?"),
             ("backup=/srv/backup", "such as backup.to=/srv/backup"),
             ("backup.keep=7|backup.Keep=8", "backup.keep is given twice"),
-            ("backup.keep=many", "backup.keep: a whole number"),
-            ("backup.keep=-1", "backup.keep: a whole number"),
-            ("backup.every=daily", "backup.every: a time such as 24h"),
-            ("backup.every=0s", "whole seconds, one at least"),
+            ("backup.keep=many", "backup.keep: expected a whole number"),
+            ("backup.keep=-1", "backup.keep: expected a whole number"),
+            ("backup.every=daily", "backup.every: expected a duration such as 24h"),
+            ("backup.every=0s", "a whole number of seconds, at least 1"),
             ("backup.every=9999y", "at most 36500 days"),
             ("backup.log_cap=much", "backup.log_cap: a size such as 4GiB"),
             ("backup.to=", "backup.to has no default"),

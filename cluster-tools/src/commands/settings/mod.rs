@@ -10,8 +10,8 @@ use super::OperatorContext;
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::table::{format_cell, render_columns, render_key_values, array_field};
-use definition::{BACKUP, SettingTarget, SETTINGS, ClusterSetting};
+use crate::table::{array_field, format_cell, render_columns, render_key_values};
+use definition::{BACKUP, ClusterSetting, SETTINGS, SettingTarget};
 
 #[derive(Subcommand)]
 pub(crate) enum SettingsCommand {
@@ -83,10 +83,15 @@ fn format_author(version: &Value) -> String {
 fn render_settings(response: &Value) -> String {
     let heading = match response.get("version").and_then(Value::as_u64) {
         None | Some(0) => String::new(),
-        Some(version) => format!("version {version}, created {} by {}\n", format_cell(response, "changed_ms"), format_author(response)),
+        Some(version) => format!(
+            "version {version}, created {} by {}\n",
+            format_cell(response, "changed_ms"),
+            format_author(response)
+        ),
     };
     let Some(backup) = backup_schedule(response) else { return heading + NO_SCHEDULE_NOTE };
-    let value = |setting: &ClusterSetting| (setting.name.to_owned(), setting.format_value(backup.get(setting.field)).into());
+    let value =
+        |setting: &ClusterSetting| (setting.name.to_owned(), setting.format_value(backup.get(setting.field)).into());
     let values: Map<String, Value> = SETTINGS.iter().map(value).collect();
     let names: Vec<(&str, &str)> = SETTINGS.iter().map(|setting| (setting.name, setting.name)).collect();
     heading + &render_key_values(&values.into(), &names)
@@ -98,10 +103,12 @@ fn render_history(response: &Value) -> String {
             Some(changes) => changes.iter().map(format_change).collect(),
             None => vec!["the previous version is no longer stored".to_owned()],
         };
-        let row = |change| vec![format_cell(version, "version"), format_cell(version, "changed_ms"), format_author(version), change];
+        let row = |change| {
+            vec![format_cell(version, "version"), format_cell(version, "changed_ms"), format_author(version), change]
+        };
         changes.into_iter().map(row).collect::<Vec<_>>()
     });
-    render_columns(&["VERSION", "MADE", "BY", "CHANGE"], &rows.collect::<Vec<_>>())
+    render_columns(&["VERSION", "CREATED", "AUTHOR", "CHANGE"], &rows.collect::<Vec<_>>())
 }
 
 /// Formats a change, such as `backup.keep: 7 → 14`.
@@ -138,7 +145,9 @@ async fn remove_schedule(operator: &OperatorContext, confirmation: &Confirmation
         confirmation.confirm(&format!("Remove the schedule of backups to {to}? Existing backups are kept."))?;
     }
     let body = Map::from_iter([(BACKUP.to_owned(), Value::Null)]);
-    operator.call_and_show(ApiCall::with_fields(&UPDATE, &[], body).if_revision(read_revision(&current)?), render_settings).await
+    operator
+        .call_and_show(ApiCall::with_fields(&UPDATE, &[], body).if_revision(read_revision(&current)?), render_settings)
+        .await
 }
 
 async fn roll_back(operator: &OperatorContext, args: &RollbackSettingsArgs) -> Result<(), CliError> {

@@ -24,7 +24,10 @@ pub(super) fn is_configured(config: &Path) -> bool {
 /// node can read it.
 pub(super) fn configure(config: &Path, values: &SetupValues) -> Result<(), CliError> {
     let Some((certificate, key)) = &values.certificate else {
-        print_note(&format!("{} is left unchanged: --certificate, --key and --peer apply only to a new configuration", config.display()));
+        print_note(&format!(
+            "{} is left unchanged: --certificate, --key and --peer apply only to a new configuration",
+            config.display()
+        ));
         return Ok(());
     };
     let dir = config.parent().unwrap_or(Path::new("/"));

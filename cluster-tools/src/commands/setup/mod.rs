@@ -1,7 +1,7 @@
 //! `woadctl setup`: turns a host with Woad installed into a node of a new or existing cluster.
 
-mod prompt;
 mod files;
+mod prompt;
 mod service;
 
 use std::path::{Path, PathBuf};
@@ -17,7 +17,7 @@ use super::{OperatorContext, cluster};
 use crate::admin::ApiCall;
 use crate::error::CliError;
 use crate::output::print_note;
-use crate::table::{format_cell, is_true, array_field};
+use crate::table::{array_field, format_cell, is_true};
 use prompt::SetupValues;
 use service::NodeService;
 
@@ -56,7 +56,7 @@ pub(crate) struct SetupArgs {
     /// Email address of the first administrator.
     #[arg(
         long,
-        value_name = "MAIL",
+        value_name = "EMAIL",
         default_value = "",
         hide_default_value = true,
         conflicts_with = "join_token_file"
@@ -95,7 +95,10 @@ async fn probe_host(operator: &OperatorContext) -> Result<HostState, CliError> {
 }
 
 /// Polls the host until `is_reached` accepts its state, or the timeout expires.
-async fn wait_for_state(operator: &OperatorContext, is_reached: impl Fn(&HostState) -> bool) -> Result<HostState, CliError> {
+async fn wait_for_state(
+    operator: &OperatorContext,
+    is_reached: impl Fn(&HostState) -> bool,
+) -> Result<HostState, CliError> {
     let started = Instant::now();
     loop {
         let host = probe_host(operator).await?;
@@ -103,9 +106,7 @@ async fn wait_for_state(operator: &OperatorContext, is_reached: impl Fn(&HostSta
             return Ok(host);
         }
         if started.elapsed() > READY_TIMEOUT {
-            return Err(CliError::Aborted(
-                "the node did not become ready; see its log: journalctl -u woad".to_owned(),
-            ));
+            return Err(CliError::Aborted("the node did not become ready; see its log: journalctl -u woad".to_owned()));
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
@@ -136,7 +137,11 @@ fn has_caught_up(status: &Value) -> bool {
 fn show_member(operator: &OperatorContext, status: &Value) -> Result<(), CliError> {
     let summary = json!({ "node": status.get("node"), "cluster_id": status.get("cluster_id") });
     operator.output.print(&summary, |summary| {
-        format!("this host is node {} of cluster {}\n", format_cell(summary, "node"), format_cell(summary, "cluster_id"))
+        format!(
+            "this host is node {} of cluster {}\n",
+            format_cell(summary, "node"),
+            format_cell(summary, "cluster_id")
+        )
     })
 }
 
@@ -169,7 +174,12 @@ async fn init_cluster(operator: &OperatorContext, args: &SetupArgs, values: &Set
 }
 
 /// Creates the first realm and its administrator.
-async fn create_first_realm(operator: &OperatorContext, args: &SetupArgs, values: &SetupValues, bundle: Option<&Path>) -> Result<(), CliError> {
+async fn create_first_realm(
+    operator: &OperatorContext,
+    args: &SetupArgs,
+    values: &SetupValues,
+    bundle: Option<&Path>,
+) -> Result<(), CliError> {
     let issuer = format!("https://{}", values.name);
     let (id, settings) = (values.realm_id.clone(), woad_admin_api::JsonObject::default());
     let realm = CreateRealmRequest { id, issuer, hosts: Vec::new(), display_name: String::new(), settings };

@@ -66,7 +66,11 @@ impl SetupValues {
                 let question = "Is this the first node of a new cluster? Enter y, or n to join an existing one";
                 let first = prompter.ask(None, "--first or --join-token-file FILE", question)?;
                 let joins = prompter.has_terminal && !first.to_lowercase().starts_with('y');
-                if joins { Some(password::prompt_secret("Join token (from woadctl token create join on a member)")?) } else { None }
+                if joins {
+                    Some(password::prompt_secret("Join token (from woadctl token create join on a member)")?)
+                } else {
+                    None
+                }
             }
         };
         let name = if join_token.is_some() {
@@ -80,9 +84,7 @@ impl SetupValues {
             None
         } else {
             let mut file = |given: &Option<PathBuf>, option, question| {
-                prompter
-                    .ask(given.as_ref().map(|path| path.display().to_string()), option, question)
-                    .map(PathBuf::from)
+                prompter.ask(given.as_ref().map(|path| path.display().to_string()), option, question).map(PathBuf::from)
             };
             let certificate = file(&args.certificate, "--certificate FILE", "PEM file with the server certificate")?;
             Some((certificate, file(&args.key, "--key FILE", "PEM file with its private key")?))

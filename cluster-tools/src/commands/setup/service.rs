@@ -39,8 +39,7 @@ impl NodeService {
         } else {
             Command::new(woad)
         };
-        let output =
-            command.arg("--config").arg(&self.config).arg("check-config").output().map_err(CliError::Io)?;
+        let output = command.arg("--config").arg(&self.config).arg("check-config").output().map_err(CliError::Io)?;
         if output.status.success() {
             return Ok(());
         }

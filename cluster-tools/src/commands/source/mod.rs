@@ -1,4 +1,4 @@
-//! `woadctl idm`: manages identity sources.
+//! `woadctl source`: manages identity sources.
 
 mod settings;
 mod view;
@@ -9,10 +9,11 @@ use std::time::Duration;
 use clap::builder::PossibleValuesParser;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::identity_source::{
-    self as api, CreateSourceRequest, CreateScimKeyRequest, MoveUserRequest, SyncSourceRequest, TestSourceRequest, UpdateSourceRequest,
-};
 use woad_admin_api::duration;
+use woad_admin_api::identity_source::{
+    self as api, CreateScimKeyRequest, CreateSourceRequest, MoveUserRequest, SyncSourceRequest, TestSourceRequest,
+    UpdateSourceRequest,
+};
 use woad_settings::identity_source::PRESETS;
 
 use super::{OperatorContext, empty_update_error};
@@ -21,7 +22,7 @@ use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::input;
 use crate::output::print_note;
-use crate::table::{format_cell, render_columns, render_key_values, extract_rows};
+use crate::table::{extract_rows, format_cell, render_columns, render_key_values};
 use settings::SourceSettingArgs;
 
 /// The interval at which a running synchronisation is polled.
@@ -46,7 +47,8 @@ pub(crate) enum SourceCommand {
     /// Synchronise a directory or SAML metadata now, and wait for the report.
     Sync(SyncSourceArgs),
     /// List the users of an identity source.
-    People(SourceArgs),
+    #[command(alias = "people")]
+    Users(SourceArgs),
     /// Manage the keys for an identity source's SCIM endpoint.
     #[command(subcommand)]
     Key(ScimKeyCommand),
@@ -135,10 +137,10 @@ pub(crate) struct TestSourceArgs {
 #[derive(Args)]
 pub(crate) struct PreviewSourceArgs {
     /// Name of a user in the directory.
-    #[arg(long, value_name = "NAME", required_unless_present = "claims_file")]
-    person: Option<String>,
+    #[arg(long, alias = "person", value_name = "NAME", required_unless_present = "claims_file")]
+    user: Option<String>,
     /// JSON file with a user's claims from the provider.
-    #[arg(long, value_name = "FILE", conflicts_with = "person")]
+    #[arg(long, value_name = "FILE", conflicts_with = "user")]
     claims_file: Option<PathBuf>,
     #[command(flatten)]
     tried: TestSourceArgs,
@@ -161,7 +163,7 @@ pub(crate) struct CreateScimKeyArgs {
     #[command(flatten)]
     manager: SourceArgs,
     /// Lifetime of the key. Default: unlimited.
-    #[arg(long, value_name = "TIME", value_parser = duration::parse_seconds)]
+    #[arg(long, value_name = "DURATION", value_parser = duration::parse_seconds)]
     ttl: Option<u32>,
 }
 
@@ -169,7 +171,7 @@ pub(crate) struct CreateScimKeyArgs {
 pub(crate) struct DeleteScimKeyArgs {
     #[command(flatten)]
     manager: SourceArgs,
-    /// Key ID, as listed by `woadctl idm show`.
+    /// Key ID, as listed by `woadctl source show`.
     key: String,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
@@ -201,36 +203,64 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
             let body = CreateSourceRequest { id, preset, settings: settings.into_settings()?, untested };
             operator.call_and_show(ApiCall::with_body(&api::CREATE, &[&realm], &body), view::render_source).await
         }
-        SourceCommand::List(RealmArgs { realm }) => operator.call_and_show(ApiCall::new(&api::LIST, &[&realm]), view::render_list).await,
-        SourceCommand::Show(source) => operator.call_and_show(ApiCall::new(&api::SHOW, &source.path_params()), view::render_source).await,
+        SourceCommand::List(RealmArgs { realm }) => {
+            operator.call_and_show(ApiCall::new(&api::LIST, &[&realm]), view::render_list).await
+        }
+        SourceCommand::Show(source) => {
+            operator.call_and_show(ApiCall::new(&api::SHOW, &source.path_params()), view::render_source).await
+        }
         SourceCommand::Update(UpdateSourceArgs { manager: source, untested, settings }) => {
-            let settings =
-                Some(settings.into_settings()?).filter(|given| !given.is_empty()).ok_or_else(|| empty_update_error("idm update"))?;
+            let settings = Some(settings.into_settings()?)
+                .filter(|given| !given.is_empty())
+                .ok_or_else(|| empty_update_error("source update"))?;
             operator
-                .call_and_show(ApiCall::with_body(&api::UPDATE, &source.path_params(), &UpdateSourceRequest { settings, untested }), view::render_source)
+                .call_and_show(
+                    ApiCall::with_body(
+                        &api::UPDATE,
+                        &source.path_params(),
+                        &UpdateSourceRequest { settings, untested },
+                    ),
+                    view::render_source,
+                )
                 .await
         }
         SourceCommand::Delete(DeleteSourceArgs { manager: source, confirmation }) => {
-            let question = format!("Delete identity source {}? Users will no longer be able to sign in with it.", source.id);
+            let question =
+                format!("Delete identity source {}? Users will no longer be able to sign in with it.", source.id);
             operator.confirm(&confirmation, ApiCall::new(&api::SHOW, &source.path_params()), &question).await?;
-            operator.delete(ApiCall::new(&api::DELETE, &source.path_params()), "identity source", source.id.as_str()).await
+            operator
+                .delete(ApiCall::new(&api::DELETE, &source.path_params()), "identity source", source.id.as_str())
+                .await
         }
         SourceCommand::Test(TestSourceArgs { manager: source, preset, settings }) => {
             let body = TestSourceRequest { preset, settings: settings.into_settings()?, person: String::new() };
-            operator.call_and_show(ApiCall::with_body(&api::TEST, &source.path_params(), &body), view::render_test_result).await
+            operator
+                .call_and_show(ApiCall::with_body(&api::TEST, &source.path_params(), &body), view::render_test_result)
+                .await
         }
-        SourceCommand::Preview(PreviewSourceArgs { person: user_ref, claims_file, tried: TestSourceArgs { manager: source, preset, settings } }) => {
+        SourceCommand::Preview(PreviewSourceArgs {
+            user: user_ref,
+            claims_file,
+            tried: TestSourceArgs { manager: source, preset, settings },
+        }) => {
             let claims = claims_file
                 .map(|path| input::read_json_object(&path))
                 .transpose()?
                 .map(|claims| Value::Object(claims).to_string());
-            let body = TestSourceRequest { preset, settings: settings.into_settings()?, person: user_ref.or(claims).unwrap_or_default() };
-            operator.call_and_show(ApiCall::with_body(&api::PREVIEW, &source.path_params(), &body), view::render_preview).await
+            let body = TestSourceRequest {
+                preset,
+                settings: settings.into_settings()?,
+                person: user_ref.or(claims).unwrap_or_default(),
+            };
+            operator
+                .call_and_show(ApiCall::with_body(&api::PREVIEW, &source.path_params(), &body), view::render_preview)
+                .await
         }
         SourceCommand::Sync(args) => synchronise(operator, args).await,
-        SourceCommand::People(source) => {
-            let users =
-                Paginator::new(&operator.admin, "users", || ApiCall::new(&api::USERS, &source.path_params())).fetch_all().await?;
+        SourceCommand::Users(source) => {
+            let users = Paginator::new(&operator.admin, "users", || ApiCall::new(&api::USERS, &source.path_params()))
+                .fetch_all()
+                .await?;
             let table = |listing: &Value| {
                 render_columns(
                     &["USER NAME", "STATUS", "EXTERNAL ID", "ID"],
@@ -246,7 +276,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
                 &CreateScimKeyRequest { valid_seconds: ttl.unwrap_or_default() },
             );
             operator
-                .call_and_show(call, |created| render_key_values(created, &[("id", "id"), ("SCIM URL", "scim_url"), ("key", "key")]))
+                .call_and_show(call, |created| {
+                    render_key_values(created, &[("id", "id"), ("SCIM URL", "scim_url"), ("key", "key")])
+                })
                 .await
         }
         SourceCommand::Key(ScimKeyCommand::Delete(DeleteScimKeyArgs { manager: source, key, confirmation })) => {
@@ -258,7 +290,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
         }
         SourceCommand::Move(args) => move_users(operator, args).await,
         SourceCommand::Lint(RealmArgs { realm }) => {
-            let findings = Paginator::new(&operator.admin, "findings", || ApiCall::new(&api::LINT, &[&realm])).fetch_all().await?;
+            let findings =
+                Paginator::new(&operator.admin, "findings", || ApiCall::new(&api::LINT, &[&realm])).fetch_all().await?;
             let table = |listing: &Value| {
                 render_columns(
                     &["GROUP", "ATTRIBUTE", "LOOKS LIKE"],
@@ -275,8 +308,9 @@ async fn synchronise(
     operator: &OperatorContext,
     SyncSourceArgs { manager: source, dry_run, suspend_up_to }: SyncSourceArgs,
 ) -> Result<(), CliError> {
-    let requested =
-        operator.call(ApiCall::with_body(&api::SYNC, &source.path_params(), &SyncSourceRequest { dry_run, suspend_up_to })).await?;
+    let requested = operator
+        .call(ApiCall::with_body(&api::SYNC, &source.path_params(), &SyncSourceRequest { dry_run, suspend_up_to }))
+        .await?;
     let (report, is_saml) = loop {
         tokio::time::sleep(POLL_INTERVAL).await;
         let current = operator.admin.call_with_retries(|| ApiCall::new(&api::SHOW, &source.path_params())).await?;
@@ -293,7 +327,9 @@ async fn synchronise(
     }
     match report.get("fault").and_then(Value::as_str) {
         None | Some("") => Ok(()),
-        Some(_) if is_saml => Err(CliError::NotFound(format!("keeping the last valid metadata: {}", format_cell(&report, "fault")))),
+        Some(_) if is_saml => {
+            Err(CliError::NotFound(format!("keeping the last valid metadata: {}", format_cell(&report, "fault"))))
+        }
         Some(_) => Err(CliError::NotFound(format!(
             "the directory was not read completely, so no user was suspended: {}",
             format_cell(&report, "fault")
@@ -305,7 +341,8 @@ async fn move_users(operator: &OperatorContext, args: MoveUsersArgs) -> Result<(
     let MoveUsersArgs { realm, user, from, to, external_id, confirmation } = args;
     let mut users: Vec<String> = user.iter().map(|user| format_reference(user)).collect();
     if let Some(from) = &from {
-        let listing = Paginator::new(&operator.admin, "users", || ApiCall::new(&api::USERS, &[&realm, from])).fetch_all().await?;
+        let listing =
+            Paginator::new(&operator.admin, "users", || ApiCall::new(&api::USERS, &[&realm, from])).fetch_all().await?;
         users.extend(listing.iter().map(|user_ref| format_cell(user_ref, "id")));
     }
     let label = user.unwrap_or_else(|| format!("{} users", users.len()));

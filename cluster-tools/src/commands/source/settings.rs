@@ -6,7 +6,7 @@ use clap::builder::PossibleValuesParser;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
 use woad_admin_api::Secret;
 use woad_admin_api::identity_source::SourceSettingValues;
-use woad_settings::identity_source::{SourceKind, SETTINGS, SourceSetting, SettingType};
+use woad_settings::identity_source::{SETTINGS, SettingType, SourceKind, SourceSetting};
 
 use crate::error::CliError;
 use crate::input;
@@ -43,7 +43,9 @@ fn build_arg(setting: &'static SourceSetting) -> Arg {
     // clap needs names that live as long as the program.
     let option = Arg::new(setting.name).long(&*long.leak()).help(help).help_heading(help_heading(setting));
     match setting.value_type {
-        SettingType::Secret | SettingType::Pem | SettingType::Xml => option.value_name("FILE").value_parser(value_parser!(PathBuf)),
+        SettingType::Secret | SettingType::Pem | SettingType::Xml => {
+            option.value_name("FILE").value_parser(value_parser!(PathBuf))
+        }
         SettingType::Switch => option.value_name("BOOL").num_args(0..=1).default_missing_value("true"),
         SettingType::Choice(choices) => option.value_name("WORD").value_parser(PossibleValuesParser::new(choices)),
         SettingType::Words => option.value_name("WORD").action(ArgAction::Append),
@@ -51,7 +53,7 @@ fn build_arg(setting: &'static SourceSetting) -> Arg {
         SettingType::Text => option.value_name("TEXT"),
         SettingType::Url => option.value_name("URL"),
         SettingType::Number(..) => option.value_name("NUMBER"),
-        SettingType::Duration => option.value_name("TIME"),
+        SettingType::Duration => option.value_name("DURATION"),
         SettingType::Date => option.value_name("DAY"),
     }
 }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use serde_json::{Map, Value};
 use woad_settings::identity_source::{SETTINGS, SettingType};
 
-use crate::table::{format_cell, render_columns, render_key_values, is_true, array_field, sanitise_text, extract_rows};
+use crate::table::{array_field, extract_rows, format_cell, is_true, render_columns, render_key_values, sanitise_text};
 
 fn format_warning(item: &Value) -> String {
     let expires = format_cell(item, "ends_ms");
@@ -14,7 +14,9 @@ fn format_warning(item: &Value) -> String {
         "certificate_ends" => format!("its certificate expires {expires}"),
         "key_ends" => format!("its last SCIM key expires {expires}"),
         "no_key" => "it has no SCIM key".to_owned(),
-        "waiting" => format!("{0} users are missing: woadctl idm sync --suspend-up-to {0}", format_cell(item, "people")),
+        "waiting" => {
+            format!("{0} users are missing: woadctl source sync --suspend-up-to {0}", format_cell(item, "people"))
+        }
         "metadata_failed" => "its metadata could not be loaded".to_owned(),
         _ => "it could not be read".to_owned(),
     }
@@ -26,7 +28,11 @@ fn format_warnings(source: &Value) -> String {
 
 pub(super) fn render_list(response: &Value) -> String {
     let row = |item: &Value| {
-        ["id", "name", "kind", "enabled"].iter().map(|name| format_cell(item, name)).chain([format_warnings(item)]).collect()
+        ["id", "name", "kind", "enabled"]
+            .iter()
+            .map(|name| format_cell(item, name))
+            .chain([format_warnings(item)])
+            .collect()
     };
     let rows: Vec<Vec<String>> = array_field(response, "identity_managers").iter().map(row).collect();
     render_columns(&["ID", "NAME", "KIND", "ENABLED", "ATTENTION"], &rows)
@@ -39,8 +45,7 @@ pub(super) fn render_source(source: &Value) -> String {
         let text = source.get("settings").and_then(|all| all.get(setting.name)?.as_str()).unwrap_or_default();
         let is_set = array_field(source, "secrets").iter().any(|name| name == setting.name)
             || (matches!(setting.value_type, SettingType::Pem | SettingType::Xml) && !text.is_empty());
-        view
-            .insert(setting.name.to_owned(), if is_set { "(set)".to_owned() } else { text.replace('\n', "; ") }.into());
+        view.insert(setting.name.to_owned(), if is_set { "(set)".to_owned() } else { text.replace('\n', "; ") }.into());
     }
     let common_fields = [
         ("id", "id"),
@@ -55,11 +60,11 @@ pub(super) fn render_source(source: &Value) -> String {
     let mut out = render_key_values(&view.into(), &names);
     if !array_field(source, "keys").is_empty() {
         let keys = extract_rows(source, "keys", &["id", "created_ms", "ends_ms", "used_ms"]);
-        let _ = write!(out, "\n{}", render_columns(&["SCIM KEY", "CREATED", "ENDS", "USED"], &keys));
+        let _ = write!(out, "\n{}", render_columns(&["SCIM KEY", "CREATED", "EXPIRES", "LAST USED"], &keys));
     }
     if let Some(sync) = source.get("sync").filter(|sync| !array_field(sync, "feeds").is_empty()) {
         let feeds = extract_rows(sync, "feeds", &["url", "institutes", "valid_until_ms"]);
-        let _ = write!(out, "\n{}", render_columns(&["METADATA", "INSTITUTES", "VALID UNTIL"], &feeds));
+        let _ = write!(out, "\n{}", render_columns(&["METADATA", "IDENTITY PROVIDERS", "VALID UNTIL"], &feeds));
     }
     if let Some(last) = source.pointer("/sync/last").filter(|last| !last.is_null()) {
         let _ = write!(out, "\n{}", render_sync_report(last, is_saml(source)));
@@ -75,7 +80,7 @@ pub(super) fn render_sync_report(report: &Value, is_metadata: bool) -> String {
     let idp_fields = [
         (if is_true(report, "dry_run") { "dry run ended" } else { "last change" }, "ended_ms"),
         ("failed", "fault"),
-        ("institutes", "read"),
+        ("identity providers", "read"),
         ("new", "created"),
         ("changed", "changed"),
         ("removed", "removed"),
@@ -92,8 +97,11 @@ pub(super) fn render_sync_report(report: &Value, is_metadata: bool) -> String {
         ("skipped", "left_out"),
         ("missing, not suspended", "waiting"),
     ];
-    let more = Some(format_cell(report, "more_notes")).filter(|more| more != "0").map(|more| format!("and {more} more\n"));
-    render_key_values(report, if is_metadata { &idp_fields } else { &counts }) + &render_notes(report) + &more.unwrap_or_default()
+    let more =
+        Some(format_cell(report, "more_notes")).filter(|more| more != "0").map(|more| format!("and {more} more\n"));
+    render_key_values(report, if is_metadata { &idp_fields } else { &counts })
+        + &render_notes(report)
+        + &more.unwrap_or_default()
 }
 
 fn render_notes(value: &Value) -> String {
@@ -102,16 +110,27 @@ fn render_notes(value: &Value) -> String {
 
 pub(super) fn render_test_result(result: &Value) -> String {
     let more = if is_true(result, "more") { "there are more entries than this first page\n" } else { "" };
-    format!("connection successful\n{}{more}", render_key_values(result, &[("people", "people"), ("groups", "groups")]))
+    format!("connection successful\n{}{more}", render_key_values(result, &[("users", "people"), ("groups", "groups")]))
 }
 
 pub(super) fn render_preview(preview: &Value) -> String {
     let attributes = preview.get("said").unwrap_or(&Value::Null);
-    let attributes: Vec<_> =
-        attributes.as_object().into_iter().flatten().map(|(name, _)| vec![sanitise_text(name), format_cell(attributes, name)]).collect();
+    let attributes: Vec<_> = attributes
+        .as_object()
+        .into_iter()
+        .flatten()
+        .map(|(name, _)| vec![sanitise_text(name), format_cell(attributes, name)])
+        .collect();
     let value = |side: &str, name: &str| format_cell(preview.get(side).unwrap_or(&Value::Null), name);
     let names = ["user_name", "name", "email", "active", "attributes", "groups"];
     let account = names.map(|name| vec![name.replace('_', " "), value("before", name), value("after", name)]);
-    let (attributes, account) = (render_columns(&["SOURCE ATTRIBUTE", "VALUE"], &attributes), render_columns(&["ACCOUNT", "NOW", "THEN"], &account));
-    format!("{attributes}\n{account}\n{}{}", render_key_values(preview, &[("outcome", "outcome")]), render_notes(preview))
+    let (attributes, account) = (
+        render_columns(&["SOURCE ATTRIBUTE", "VALUE"], &attributes),
+        render_columns(&["ACCOUNT", "CURRENT", "NEW"], &account),
+    );
+    format!(
+        "{attributes}\n{account}\n{}{}",
+        render_key_values(preview, &[("outcome", "outcome")]),
+        render_notes(preview)
+    )
 }

@@ -10,7 +10,7 @@ use super::mask::Masker;
 use super::{BundleContents, OperatorContext};
 use crate::admin::ApiCall;
 use crate::commands::cluster::doctor::{collect_findings, wall_clock_ms};
-use crate::table::{format_cell, array_field};
+use crate::table::{array_field, format_cell};
 
 fn to_pretty_json(value: &Value) -> String {
     format!("{value:#}\n")
@@ -19,8 +19,11 @@ fn to_pretty_json(value: &Value) -> String {
 /// Collects the nodes' responses, and returns them with the masker that replaced the personal data in them.
 pub(super) async fn collect(operator: &OperatorContext) -> (BundleContents, Masker) {
     let fetch = async |call: ApiCall| operator.call(call).await.map_err(|failure| failure.to_string());
-    let (status, nodes, realms) =
-        tokio::join!(fetch(ApiCall::new(&STATUS, &[])), fetch(ApiCall::new(&SUPPORT, &[])), fetch(ApiCall::new(&realm::LIST, &[])));
+    let (status, nodes, realms) = tokio::join!(
+        fetch(ApiCall::new(&STATUS, &[])),
+        fetch(ApiCall::new(&SUPPORT, &[])),
+        fetch(ApiCall::new(&realm::LIST, &[]))
+    );
     let mut masker = Masker::from_status(status.as_ref().unwrap_or(&Value::Null));
     let mut contents = BundleContents::default();
 
@@ -52,7 +55,9 @@ pub(super) async fn collect(operator: &OperatorContext) -> (BundleContents, Mask
     }
 
     match nodes {
-        Ok(nodes) => array_field(&nodes, "nodes").iter().for_each(|node| add_node_files(node, &mut contents, &mut masker)),
+        Ok(nodes) => {
+            array_field(&nodes, "nodes").iter().for_each(|node| add_node_files(node, &mut contents, &mut masker))
+        }
         Err(reason) => {
             contents.add("nodes", Err(reason));
             // The node may not belong to a cluster, or may run an older version.

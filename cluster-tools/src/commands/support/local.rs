@@ -33,7 +33,8 @@ async fn run_program(program: impl AsRef<std::ffi::OsStr>, arguments: &[&str]) -
 /// configuration.
 pub(super) async fn collect_machine_info(contents: &mut BundleContents) {
     let system = run_program("uname", &["-srvm"]).await;
-    let disks = run_program("df", &["-k", "-x", "tmpfs", "-x", "devtmpfs", "--output=fstype,size,used,avail,pcent"]).await;
+    let disks =
+        run_program("df", &["-k", "-x", "tmpfs", "-x", "devtmpfs", "--output=fstype,size,used,avail,pcent"]).await;
     let read = |path: &str| fs::read_to_string(path).map_err(|error| describe_io_error(&error));
     let parts = [
         ("uname", system),
@@ -55,8 +56,11 @@ pub(super) async fn collect_log(contents: &mut BundleContents, masker: &mut Mask
         read_tail(path).map_err(|error| format!("{}: {}", path.display(), describe_io_error(&error)))
     } else {
         let arguments = ["--unit", unit, "--lines", MAX_LOG_LINES, "--output", "cat", "--no-pager", "--quiet"];
-        let no_lines = || format!("the journal has no lines for unit {unit}; use --log FILE to read a log file instead");
-        run_program("journalctl", &arguments).await.and_then(|text| if text.is_empty() { Err(no_lines()) } else { Ok(text) })
+        let no_lines =
+            || format!("the journal has no lines for unit {unit}; use --log FILE to read a log file instead");
+        run_program("journalctl", &arguments)
+            .await
+            .and_then(|text| if text.is_empty() { Err(no_lines()) } else { Ok(text) })
     };
     let masked = text.map(|text| {
         let start = text.len().saturating_sub(MAX_LOG_BYTES);

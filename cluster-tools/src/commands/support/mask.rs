@@ -187,7 +187,8 @@ impl Masker {
     pub(super) fn mask_log_line(&mut self, line: &str) -> String {
         let (before, rest) = line.split_at(line.find('{').unwrap_or(0));
         if let Ok(value @ Value::Object(_)) = serde_json::from_str(rest) {
-            return self.mask_text(before) + &self.mask_value(&value, &|name| SAFE_LOG_FIELDS.contains(&name)).to_string();
+            return self.mask_text(before)
+                + &self.mask_value(&value, &|name| SAFE_LOG_FIELDS.contains(&name)).to_string();
         }
         let Some(fields) = KEY_VALUE_PATTERN.as_ref() else { return String::new() };
         let masked = fields.replace_all(line, |found: &Captures<'_>| {
@@ -260,8 +261,8 @@ mod tests {
         let event: Value = serde_json::from_str(&masker.mask_log_line(line)).unwrap();
         assert_eq!(event["message"], "token issued to 10.0.0.1");
         let alice = event["username"].as_str().unwrap().to_owned();
-        let text =
-            masker.mask_log_line(r#"2027-01-01T10:11:12Z INFO woad: refused username="alice" route=/token reason=expired"#);
+        let text = masker
+            .mask_log_line(r#"2027-01-01T10:11:12Z INFO woad: refused username="alice" route=/token reason=expired"#);
         assert_eq!(
             text,
             format!("2027-01-01T10:11:12Z INFO woad: refused username={alice} route=/token reason=expired")
@@ -270,7 +271,10 @@ mod tests {
             masker.mask_reason("refused, reason: expired, username: alice"),
             format!("refused, reason: expired, username: {alice}")
         );
-        assert_eq!(masker.mask_known_names("`alice` is there, malice is not"), format!("`{alice}` is there, malice is not"));
+        assert_eq!(
+            masker.mask_known_names("`alice` is there, malice is not"),
+            format!("`{alice}` is there, malice is not")
+        );
     }
 
     #[test]

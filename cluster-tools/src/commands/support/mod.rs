@@ -65,7 +65,8 @@ fn render_readme(contents: &BundleContents, masker: &mut Masker) -> String {
             None => reasons.push((reason, vec![name])),
         }
     }
-    let missing = reasons.iter().map(|(reason, names)| format!("- {}: {}\n", names.join(", "), masker.mask_text(reason)));
+    let missing =
+        reasons.iter().map(|(reason, names)| format!("- {}: {}\n", names.join(", "), masker.mask_text(reason)));
     let missing: String = missing.collect();
     let missing = if missing.is_empty() { "- nothing\n".to_owned() } else { missing };
     format!("{README_INTRO}\nwoadctl {}\n\nIncluded:\n{files}\nMissing:\n{missing}", env!("CARGO_PKG_VERSION"))

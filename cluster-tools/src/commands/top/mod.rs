@@ -19,7 +19,7 @@ use view::TopView;
 #[derive(Args)]
 pub(crate) struct TopArgs {
     /// Refresh interval.
-    #[arg(long, value_name = "TIME", default_value = "2s", value_parser = parse_whole_seconds)]
+    #[arg(long, value_name = "DURATION", default_value = "2s", value_parser = parse_whole_seconds)]
     every: Duration,
     /// Take two samples, print the result and exit. This is also the behaviour when standard output is not a terminal.
     #[arg(long)]

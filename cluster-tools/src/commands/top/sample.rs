@@ -25,8 +25,9 @@ impl Sample {
 
     /// Returns a node's metrics as pairs of name and value.
     fn node_metrics(&self, node: u64) -> impl Iterator<Item = (&str, f64)> {
-        let node =
-            array_field(&self.stats, "nodes").iter().find(move |entry| entry.get("node").and_then(Value::as_u64) == Some(node));
+        let node = array_field(&self.stats, "nodes")
+            .iter()
+            .find(move |entry| entry.get("node").and_then(Value::as_u64) == Some(node));
         let stats = node.and_then(|node| node.get("figures")?.as_object());
         stats.into_iter().flatten().filter_map(|(name, value)| Some((name.as_str(), value.as_f64()?)))
     }
@@ -63,7 +64,8 @@ impl SampleInterval<'_> {
     /// Returns the upper bound of the bucket that holds the given quantile of a node's histogram. Returns `None` if
     /// nothing was observed, or if the quantile is above all finite bounds.
     pub(super) fn quantile(&self, node: u64, metric: &str, quantile: f64) -> Option<f64> {
-        let buckets = self.increases(node, metric).filter_map(|(bound, count)| Some((bound.parse::<f64>().ok()?, count)));
+        let buckets =
+            self.increases(node, metric).filter_map(|(bound, count)| Some((bound.parse::<f64>().ok()?, count)));
         let mut buckets: Vec<(f64, f64)> = buckets.collect();
         buckets.sort_by(|entry, other| entry.0.total_cmp(&other.0));
         let total = buckets.last().map(|(_, count)| *count).filter(|count| *count > 0.0)?;

@@ -11,9 +11,9 @@ use ratatui::widgets::{Paragraph, Row, Table, Widget};
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
-use super::sample::{SampleInterval, Sample};
+use super::sample::{Sample, SampleInterval};
 use crate::commands::cluster::status::format_member_state;
-use crate::table::{format_cell, array_field};
+use crate::table::{array_field, format_cell};
 
 /// Width of the output when there is no terminal.
 const TEXT_WIDTH: u16 = 120;
@@ -32,7 +32,7 @@ const NODE_COLUMNS: [(&str, u16); 11] = [
     ("CLOCK", 8),
     ("CERTIFICATE", 11),
 ];
-const TOKEN_COLUMNS: [(&str, u16); 3] = [("GRANT", 52), ("ISSUED/s", 10), ("REFUSED/s", 10)];
+const TOKEN_COLUMNS: [(&str, u16); 3] = [("GRANT", 52), ("ISSUED/s", 10), ("REJECTED/s", 10)];
 const SECONDS_PER_DAY: f64 = 86_400.0;
 
 pub(super) struct TopView {
@@ -84,7 +84,12 @@ fn format_time_span(seconds: f64) -> String {
     }
 }
 
-fn build_node_row(current: &Sample, interval: Option<SampleInterval<'_>>, member: &Value, now_seconds: f64) -> Vec<String> {
+fn build_node_row(
+    current: &Sample,
+    interval: Option<SampleInterval<'_>>,
+    member: &Value,
+    now_seconds: f64,
+) -> Vec<String> {
     let id = member.get("id").and_then(Value::as_u64).unwrap_or_default();
     let metric_value = |name: &str| current.metric(id, name);
     let is_responding = current.metric(id, "woad_requests_under_way").is_some();
@@ -93,8 +98,11 @@ fn build_node_row(current: &Sample, interval: Option<SampleInterval<'_>>, member
         let rates = interval.as_ref()?.rates(id, "woad_http_requests_total").filter(|(code, _)| matches_code(code));
         Some(rates.fold(0.0, |total, (_, rate)| total + rate))
     };
-    let p99 = |metric: &str| format_optional(interval.as_ref().and_then(|samples| samples.quantile(id, metric, 0.99)), format_milliseconds);
-    let not_after = metric_value("woad_tls_certificate_not_after_timestamp_seconds").filter(|not_after| *not_after > 0.0);
+    let p99 = |metric: &str| {
+        format_optional(interval.as_ref().and_then(|samples| samples.quantile(id, metric, 0.99)), format_milliseconds)
+    };
+    let not_after =
+        metric_value("woad_tls_certificate_not_after_timestamp_seconds").filter(|not_after| *not_after > 0.0);
     vec![
         id.to_string(),
         format_member_state(&current.status, member),
@@ -123,24 +131,32 @@ fn build_token_rows(interval: SampleInterval<'_>, members: &[Value]) -> Vec<Vec<
             }
         }
     }
-    let row = |(grant, (issued, rejected)): (&str, (f64, f64))| vec![grant.to_owned(), format_rate(issued), format_rate(rejected)];
+    let row = |(grant, (issued, rejected)): (&str, (f64, f64))| {
+        vec![grant.to_owned(), format_rate(issued), format_rate(rejected)]
+    };
     grants.into_iter().map(row).collect()
 }
 
 impl TopView {
     pub(super) fn new(current: &Sample, previous: Option<&Sample>) -> Self {
-        let now_seconds = SystemTime::now().duration_since(UNIX_EPOCH).map(|current| current.as_secs_f64()).unwrap_or_default();
+        let now_seconds =
+            SystemTime::now().duration_since(UNIX_EPOCH).map(|current| current.as_secs_f64()).unwrap_or_default();
         let interval = previous.map(|previous| SampleInterval { previous, current });
         let members = array_field(&current.status, "members");
         let health = current.status.get("health");
         let findings = health.map(|health| array_field(health, "findings")).unwrap_or_default();
-        let findings =
-            findings.iter().map(|finding| format!("- {}: {}", format_cell(finding, "what"), format_cell(finding, "remedy")));
+        let findings = findings
+            .iter()
+            .map(|finding| format!("- {}: {}", format_cell(finding, "what"), format_cell(finding, "remedy")));
         let verified = members
             .iter()
             .filter_map(|member| current.metric(member.get("id")?.as_u64()?, "woad_backup_verified_timestamp_seconds"));
         let verified = verified.fold(0.0, f64::max);
-        let backup = if verified > 0.0 { format!("{} old", format_time_span(now_seconds - verified)) } else { "none".to_owned() };
+        let backup = if verified > 0.0 {
+            format!("{} old", format_time_span(now_seconds - verified))
+        } else {
+            "none".to_owned()
+        };
         Self {
             health: std::iter::once(health.map_or_else(String::new, |health| format_cell(health, "summary")))
                 .chain(findings)
@@ -162,7 +178,8 @@ impl TopView {
 
     fn height(&self) -> u16 {
         // Two table headings, the backup line, and a blank line between each of the four sections.
-        u16::try_from(self.health_lines(TEXT_WIDTH).len() + self.nodes.len() + self.tokens.len() + 6).unwrap_or(u16::MAX)
+        u16::try_from(self.health_lines(TEXT_WIDTH).len() + self.nodes.len() + self.tokens.len() + 6)
+            .unwrap_or(u16::MAX)
     }
 
     /// Renders the view as plain text for a file or a pipe.
@@ -231,7 +248,8 @@ mod tests {
     #[test]
     fn counters_are_shown_as_rates_and_unresponsive_node_has_no_stats() {
         let start = Instant::now();
-        let (previous, current) = (build_sample(start, 100.0, 100.0), build_sample(start + Duration::from_secs(2), 500.0, 200.0));
+        let (previous, current) =
+            (build_sample(start, 100.0, 100.0), build_sample(start + Duration::from_secs(2), 500.0, 200.0));
         let text = TopView::new(&current, Some(&previous)).render_text();
         let lines: Vec<Vec<&str>> = text.lines().map(|line| line.split_whitespace().collect()).collect();
         assert_eq!(lines[0], ["healthy"]);

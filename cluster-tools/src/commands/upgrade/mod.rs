@@ -12,7 +12,7 @@ use super::OperatorContext;
 use crate::admin::ApiCall;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::table::{format_cell, render_key_values, array_field};
+use crate::table::{array_field, format_cell, render_key_values};
 
 #[derive(Subcommand)]
 pub(crate) enum UpgradeCommand {
@@ -32,7 +32,8 @@ fn render_plan(plan: &Value) -> String {
         .iter()
         .map(|next| ["level ", &format_cell(next, "level"), " brings ", &format_cell(next, "brings"), "\n"].concat())
         .collect();
-    let blockers = array_field(plan, "hindrances").iter().filter_map(Value::as_str).map(|reason| format!("- {reason}\n"));
+    let blockers =
+        array_field(plan, "hindrances").iter().filter_map(Value::as_str).map(|reason| format!("- {reason}\n"));
     let blockers: String = blockers.collect();
     let number = |name: &str| plan.get(name).and_then(Value::as_u64);
     let advice = if number("level") == number("newest") {
@@ -60,7 +61,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: UpgradeCommand) -> 
                 confirmation.confirm(&prompt)?;
             }
             let call = ApiCall::new(&FINALISE_UPGRADE, &[]);
-            operator.call_and_show(call, |response| format!("the cluster is at level {}\n", format_cell(response, "level"))).await
+            operator
+                .call_and_show(call, |response| format!("the cluster is at level {}\n", format_cell(response, "level")))
+                .await
         }
     }
 }
@@ -79,7 +82,7 @@ mod tests {
         };
         assert!(plan(2, &[]).ends_with("woadctl upgrade finalise\n"));
         let blocked = plan(1, &["node 3 is old"]);
-        assert!(blocked.ends_with("level 2 brings more\nIn the way:\n- node 3 is old\n"), "{blocked}");
+        assert!(blocked.ends_with("level 2 brings more\nBlocked by:\n- node 3 is old\n"), "{blocked}");
         let newest = render_plan(&json!({ "level": 2, "possible": 2, "newest": 2, "next": [], "hindrances": [] }));
         assert!(newest.contains("Nothing to do"), "{newest}");
     }

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::table::{format_cell, is_true, array_field};
+use crate::table::{array_field, format_cell, is_true};
 
 /// Health findings that forbid stopping a healthy node.
 const BLOCKING_FINDINGS: [&str; 7] = ["no-quorum", "silent", "unanswered", "cut-off", "fault", "disk-full", "clock"];
@@ -48,7 +48,8 @@ impl NodeStatus {
 pub(super) fn parse_nodes(status: &Value, binaries: &Value) -> Vec<NodeStatus> {
     let member = |member: &Value| {
         let id = member.get("id")?.as_u64()?;
-        let binary = array_field(binaries, "nodes").iter().find(|node| node.get("node").and_then(Value::as_u64) == Some(id));
+        let binary =
+            array_field(binaries, "nodes").iter().find(|node| node.get("node").and_then(Value::as_u64) == Some(id));
         let address = format_cell(member, "peer_address");
         Some(NodeStatus {
             id,
@@ -66,7 +67,9 @@ pub(super) fn parse_nodes(status: &Value, binaries: &Value) -> Vec<NodeStatus> {
 /// other nodes know about it may be seconds old.
 pub(super) fn find_restart_blocker(status: &Value, nodes: &[NodeStatus]) -> Option<String> {
     let findings = status.get("health").map(|health| array_field(health, "findings")).unwrap_or_default();
-    let is_blocking = |finding: &&Value| BLOCKING_FINDINGS.iter().any(|code| finding.get("code").is_some_and(|actual| actual == code));
+    let is_blocking = |finding: &&Value| {
+        BLOCKING_FINDINGS.iter().any(|code| finding.get("code").is_some_and(|actual| actual == code))
+    };
     if let Some(finding) = findings.iter().find(is_blocking) {
         return Some(format_cell(finding, "what"));
     }

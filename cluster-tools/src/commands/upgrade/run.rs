@@ -29,8 +29,8 @@ pub(crate) struct RunUpgradeArgs {
     #[arg(long)]
     all: bool,
     /// How long to wait for a node to come back and catch up, and for the other nodes to be healthy.
-    #[arg(long, value_name = "TIME", default_value = "5m", value_parser = parse_whole_seconds)]
-    patience: Duration,
+    #[arg(long, alias = "patience", value_name = "DURATION", default_value = "5m", value_parser = parse_whole_seconds)]
+    timeout: Duration,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
 }
@@ -101,7 +101,10 @@ fn select_nodes_to_restart<'a>(nodes: &'a [NodeStatus], args: &RunUpgradeArgs) -
 
 /// Retries a request as long as it has had no effect. A node that has just restarted may not have reached the others
 /// yet.
-async fn retry_while_unavailable<T>(timeout: Duration, request: impl AsyncFn() -> Result<T, CliError>) -> Result<T, CliError> {
+async fn retry_while_unavailable<T>(
+    timeout: Duration,
+    request: impl AsyncFn() -> Result<T, CliError>,
+) -> Result<T, CliError> {
     let started = Instant::now();
     loop {
         match request().await {
@@ -161,12 +164,12 @@ pub(crate) async fn run(operator: &OperatorContext, args: &RunUpgradeArgs) -> Re
         args.confirmation.confirm(&format!("Restart node {list}, each only when all other nodes are healthy?"))?;
     }
     for id in &pending {
-        let nodes = wait_until_healthy(operator, args.patience, |_| None).await?;
+        let nodes = wait_until_healthy(operator, args.timeout, |_| None).await?;
         if let Some(node) = nodes.iter().find(|node| node.id == *id) {
-            restart(operator, node, args.patience).await?;
+            restart(operator, node, args.timeout).await?;
         }
     }
-    let (_, nodes) = retry_while_unavailable(args.patience, async || fetch_cluster_state(operator).await).await?;
+    let (_, nodes) = retry_while_unavailable(args.timeout, async || fetch_cluster_state(operator).await).await?;
     let versions = nodes.iter().map(|node| json!({ "node": node.id, "version": node.running_version() }));
     let result = json!({ "restarted": pending, "nodes": versions.collect::<Vec<_>>() });
     operator.output.print(&result, |_| format_summary(&nodes, &pending))
@@ -179,12 +182,16 @@ fn format_summary(nodes: &[NodeStatus], restarted: &[u64]) -> String {
     versions.dedup();
     let prefix = if restarted.is_empty() { "every node already runs the binary installed on its host\n" } else { "" };
     match versions.as_slice() {
-        [version] => format!("{prefix}all nodes run version {version}. To see whether the cluster level can be raised: \
-            woadctl upgrade plan\n"),
+        [version] => format!(
+            "{prefix}all nodes run version {version}. To see whether the cluster level can be raised: \
+            woadctl upgrade plan\n"
+        ),
         distinct => {
             let versions = distinct.join(" and ");
-            format!("{prefix}the nodes run versions {versions}: install the newest on all hosts, then run this \
-                command again\n")
+            format!(
+                "{prefix}the nodes run versions {versions}: install the newest on all hosts, then run this \
+                command again\n"
+            )
         }
     }
 }

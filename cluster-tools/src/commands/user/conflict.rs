@@ -6,7 +6,7 @@ use woad_admin_api::user::{LIST, SHOW};
 use crate::admin::{ApiCall, format_reference};
 use crate::commands::OperatorContext;
 use crate::error::CliError;
-use crate::table::{format_cell, array_field};
+use crate::table::{array_field, format_cell};
 
 /// The user name and email addresses in a request to create or update a user.
 pub(super) struct RequestedLogins {
@@ -36,7 +36,8 @@ impl RequestedLogins {
         };
         for value in values {
             if let Some(owner) = find_owner(operator, realm, &value).await {
-                return failure.with_message(format!("the {field} {value} is taken by {owner}; woadctl user show {owner}"));
+                return failure
+                    .with_message(format!("the {field} {value} is taken by {owner}; woadctl user show {owner}"));
             }
         }
         failure

@@ -7,8 +7,8 @@ use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::Secret;
 use woad_admin_api::user::{
-    CREATE_ADMINISTRATOR, CREATE_LINK, CreateAdministratorRequest, CreatePasswordLinkRequest, TERMINATE_SESSION, TERMINATE_SESSIONS, SESSIONS,
-    SET_PASSWORD, SetPasswordRequest,
+    CREATE_ADMINISTRATOR, CREATE_LINK, CreateAdministratorRequest, CreatePasswordLinkRequest, SESSIONS, SET_PASSWORD,
+    SetPasswordRequest, TERMINATE_SESSION, TERMINATE_SESSIONS,
 };
 
 use super::{IdempotencyArgs, OperatorContext, UserArgs};
@@ -17,7 +17,7 @@ use crate::commands::token::parse_duration_up_to;
 use crate::error::CliError;
 use crate::output::print_note;
 use crate::password;
-use crate::table::{format_cell, render_columns, array_field};
+use crate::table::{array_field, format_cell, render_columns};
 use crate::units::format_relative_time;
 
 #[derive(Args)]
@@ -37,7 +37,7 @@ pub(crate) struct CreateLinkArgs {
     #[command(flatten)]
     user: UserArgs,
     /// Link lifetime, such as 30m; at most 1h.
-    #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_duration_up_to_hour)]
+    #[arg(long, value_name = "DURATION", default_value = "1h", value_parser = parse_duration_up_to_hour)]
     ttl: Duration,
 }
 
@@ -46,11 +46,11 @@ pub(crate) struct UserSessionsArgs {
     #[command(flatten)]
     user: UserArgs,
     /// Terminate this session.
-    #[arg(long, value_name = "SESSION", conflicts_with = "end_all")]
-    end: Option<String>,
+    #[arg(long, alias = "end", value_name = "SESSION", conflicts_with = "terminate_all")]
+    terminate: Option<String>,
     /// Terminate all sessions, and revoke every refresh token and access token that clients hold for the user.
-    #[arg(long)]
-    end_all: bool,
+    #[arg(long, alias = "end-all")]
+    terminate_all: bool,
 }
 
 #[derive(Subcommand)]
@@ -103,21 +103,28 @@ pub(super) async fn create_link(operator: &OperatorContext, args: &CreateLinkArg
     let body = CreatePasswordLinkRequest { valid_seconds: Some(args.ttl.as_secs()) };
     let response = operator.call(args.user.request_with_body(&CREATE_LINK, &[], &body)).await?;
     operator.output.print(&response, render_url)?;
-    print_note(&format!("the link is valid once, until {}; give it only to that user", format_cell(&response, "expires_ms")));
+    print_note(&format!(
+        "the link is valid once, until {}; give it only to that user",
+        format_cell(&response, "expires_ms")
+    ));
     Ok(())
 }
 
 pub(super) async fn run_sessions(operator: &OperatorContext, args: &UserSessionsArgs) -> Result<(), CliError> {
     let render_count = |response: &Value| format!("{} terminated\n", format_cell(response, "ended"));
-    if args.end_all {
+    if args.terminate_all {
         return operator.call_and_show(args.user.request(&TERMINATE_SESSIONS, &[]), render_count).await;
     }
-    if let Some(session) = &args.end {
+    if let Some(session) = &args.terminate {
         return operator.call_and_show(args.user.request(&TERMINATE_SESSION, &[session]), render_count).await;
     }
     let table = |response: &Value| {
         let relative_time = |session: &Value, name: &str| {
-            session.get(name).and_then(Value::as_u64).and_then(format_relative_time).unwrap_or_else(|| format_cell(session, name))
+            session
+                .get(name)
+                .and_then(Value::as_u64)
+                .and_then(format_relative_time)
+                .unwrap_or_else(|| format_cell(session, name))
         };
         let row = |session: &Value| {
             let browser = if session.get("device").is_some() { "device" } else { "user_agent" };
@@ -131,15 +138,16 @@ pub(super) async fn run_sessions(operator: &OperatorContext, args: &UserSessions
             ]
         };
         let wide = |session: &Value| {
-            let details = ["created_ms", "last_seen_ms", "ends_ms", "user_agent"].map(|name| format_cell(session, name));
+            let details =
+                ["created_ms", "last_seen_ms", "ends_ms", "user_agent"].map(|name| format_cell(session, name));
             [row(session).into_iter().take(3).collect(), details.to_vec()].concat()
         };
         let sessions = array_field(response, "sessions").iter();
         if operator.output.is_wide() {
-            let headings = ["SESSION", "BROWSER", "ADDRESS", "SIGNED IN", "LAST SEEN", "ENDS", "USER AGENT"];
+            let headings = ["SESSION", "BROWSER", "IP ADDRESS", "SIGNED IN", "LAST SEEN", "EXPIRES", "USER AGENT"];
             render_columns(&headings, &sessions.map(wide).collect::<Vec<_>>())
         } else {
-            let headings = ["SESSION", "BROWSER", "ADDRESS", "LAST SEEN", "ENDS"];
+            let headings = ["SESSION", "BROWSER", "IP ADDRESS", "LAST SEEN", "EXPIRES"];
             render_columns(&headings, &sessions.map(row).collect::<Vec<_>>())
         }
     };

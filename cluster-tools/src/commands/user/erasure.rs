@@ -6,14 +6,14 @@ use clap::Args;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 use woad_admin_api::erasure::{LIST, READMIT, ReadmitUserRequest, SHOW};
-use woad_admin_api::user::{self, EXPORT_DATA, DELETE};
+use woad_admin_api::user::{self, DELETE, EXPORT_DATA};
 
 use super::{OperatorContext, UserArgs};
 use crate::admin::{ApiCall, Paginator, is_id};
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::output::print_note;
-use crate::table::{format_cell, render_columns, array_field as members};
+use crate::table::{array_field, format_cell, render_columns};
 
 /// How long the command waits for an erasure to complete. With a long audit log it takes several seconds.
 const COMPLETION_TIMEOUT: Duration = Duration::from_secs(60);
@@ -44,7 +44,9 @@ pub(crate) struct ReadmitUserArgs {
 
 /// Formats the counts of removed records: "3 sessions, 12 audit events".
 fn format_removed(erasure: &Value) -> String {
-    let removed = members(erasure, "removed").iter().map(|entry| format!("{} {}", format_cell(entry, "count"), format_cell(entry, "what")));
+    let removed = array_field(erasure, "removed")
+        .iter()
+        .map(|entry| format!("{} {}", format_cell(entry, "count"), format_cell(entry, "what")));
     removed.collect::<Vec<_>>().join(", ")
 }
 
@@ -54,8 +56,9 @@ fn is_done(erasure: &Value) -> bool {
 
 pub(super) async fn erase(operator: &OperatorContext, args: &EraseUserArgs) -> Result<(), CliError> {
     let UserArgs { realm, user: user_ref } = &args.user;
-    let prompt =
-        format!("Erase {user_ref} of realm {realm}? All data about this user is removed, and no restore brings it back.");
+    let prompt = format!(
+        "Erase {user_ref} of realm {realm}? All data about this user is removed, and no restore brings it back."
+    );
     if is_id(user_ref) {
         // A user who was already deleted cannot be looked up; only the audit log still refers to them.
         args.confirmation.confirm(&prompt)?;
@@ -70,20 +73,32 @@ pub(super) async fn erase(operator: &OperatorContext, args: &EraseUserArgs) -> R
     }
     operator.output.print(&erasure, |erasure| format!("erased: {}\n", format_removed(erasure)))?;
     if is_done(&erasure) {
-        print_note(&format!("the audit log now refers to the user as {id}. Backups and logs outside Woad still contain the user's data"));
+        print_note(&format!(
+            "the audit log now refers to the user as {id}. Backups and logs outside Woad still contain the user's data"
+        ));
     } else {
-        print_note("the user is erased, and the remaining data is being removed: woadctl user erased shows when that is \
-            complete");
+        print_note(
+            "the user is erased, and the remaining data is being removed: woadctl user erased shows when that is \
+            complete",
+        );
     }
     Ok(())
 }
 
 pub(super) async fn list(operator: &OperatorContext, args: &ListErasuresArgs) -> Result<(), CliError> {
-    let erasures = Paginator::new(&operator.admin, "erasures", || ApiCall::new(&LIST, &[&args.realm])).fetch_all().await?;
+    let erasures =
+        Paginator::new(&operator.admin, "erasures", || ApiCall::new(&LIST, &[&args.realm])).fetch_all().await?;
     operator.output.print(&json!({ "erasures": erasures }), |response| {
-        let row = |entry: &Value| vec![format_cell(entry, "id"), format_cell(entry, "erased_ms"), format_cell(entry, "done_ms"), format_removed(entry)];
-        let rows: Vec<_> = members(response, "erasures").iter().map(row).collect();
-        render_columns(&["CALLED", "ERASED", "DONE", "REMOVED"], &rows)
+        let row = |entry: &Value| {
+            vec![
+                format_cell(entry, "id"),
+                format_cell(entry, "erased_ms"),
+                format_cell(entry, "done_ms"),
+                format_removed(entry),
+            ]
+        };
+        let rows: Vec<_> = array_field(response, "erasures").iter().map(row).collect();
+        render_columns(&["ID", "ERASED", "COMPLETED", "REMOVED"], &rows)
     })
 }
 

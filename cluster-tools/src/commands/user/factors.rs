@@ -7,7 +7,7 @@ use woad_admin_api::user::{FACTORS, RESET_FACTORS};
 use super::{OperatorContext, UserArgs};
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::table::{format_cell, render_columns, array_field, extract_rows};
+use crate::table::{array_field, extract_rows, format_cell, render_columns};
 
 #[derive(Args)]
 pub(crate) struct UserFactorsArgs {
@@ -36,7 +36,9 @@ fn render_factors(response: &Value) -> String {
         return "no second factor\n".to_owned();
     }
     let keys = ["kind", "name", "signs_in_alone", "blocked", "created_ms", "used_ms"];
-    let factors =
-        render_columns(&["KIND", "NAME", "ALONE", "BLOCKED", "ADDED", "LAST USED"], &extract_rows(response, "factors", &keys));
+    let factors = render_columns(
+        &["KIND", "NAME", "PASSWORDLESS", "BLOCKED", "ADDED", "LAST USED"],
+        &extract_rows(response, "factors", &keys),
+    );
     format!("{factors}{} recovery codes left\n", format_cell(response, "recovery_codes"))
 }

@@ -24,7 +24,7 @@ pub(super) struct UserFieldArgs {
     #[arg(long, value_name = "TEXT")]
     display_name: Option<String>,
     /// Email address; can be repeated. The first is the primary address.
-    #[arg(long = "email", value_name = "MAIL")]
+    #[arg(long = "email", value_name = "EMAIL")]
     #[serde(serialize_with = "serialize_emails")]
     emails: Vec<String>,
     /// The user's ID in the provisioning system.

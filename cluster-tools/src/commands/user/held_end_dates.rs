@@ -9,7 +9,7 @@ use crate::admin::{ApiCall, Paginator};
 use crate::commands::OperatorContext;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::table::{format_cell, render_columns, array_field};
+use crate::table::{array_field, format_cell, render_columns};
 
 #[derive(Args)]
 pub(crate) struct HeldEndDatesArgs {
@@ -42,7 +42,7 @@ impl HeldEndDatesArgs {
     }
 }
 
-const COLUMNS: [&str; 3] = ["USER NAME", "APPLIES TO", "END"];
+const COLUMNS: [&str; 3] = ["USER NAME", "APPLIES TO", "END TIME"];
 
 /// Builds the cells of a held end date for [`COLUMNS`].
 fn build_row(entry: &Value) -> Vec<String> {
@@ -57,8 +57,10 @@ fn build_row(entry: &Value) -> Vec<String> {
 }
 
 fn render_held(held: &[Value]) -> String {
-    let row = |entry: &Value| [build_row(entry), vec![format_cell(entry, "extended_ms"), format_cell(entry, "superseded")]].concat();
-    let headings = [COLUMNS.as_slice(), &["CURRENT END", "SUPERSEDED"]].concat();
+    let row = |entry: &Value| {
+        [build_row(entry), vec![format_cell(entry, "extended_ms"), format_cell(entry, "superseded")]].concat()
+    };
+    let headings = [COLUMNS.as_slice(), &["CURRENT END TIME", "SUPERSEDED"]].concat();
     let table = render_columns(&headings, &held.iter().map(row).collect::<Vec<_>>());
     if held.iter().any(|entry| entry.get("superseded") == Some(&Value::Bool(true))) {
         format!(
@@ -83,7 +85,8 @@ fn group_name(entry: &Value) -> String {
 pub(crate) async fn run(operator: &OperatorContext, args: &HeldEndDatesArgs) -> Result<(), CliError> {
     let scope = args.describe_scope();
     if args.apply {
-        let prompt = format!("Apply the held end dates of {scope}? Anything already past its end date expires immediately.");
+        let prompt =
+            format!("Apply the held end dates of {scope}? Anything already past its end date expires immediately.");
         operator.confirm(&args.confirmation, args.build_request(&HELD_END_DATES), &prompt).await?;
         return apply_or_drop(operator, args, &APPLY_HELD_END_DATES).await;
     }
@@ -97,7 +100,11 @@ pub(crate) async fn run(operator: &OperatorContext, args: &HeldEndDatesArgs) -> 
 }
 
 /// Applies or drops all selected end dates, page by page.
-async fn apply_or_drop(operator: &OperatorContext, args: &HeldEndDatesArgs, endpoint: &Endpoint) -> Result<(), CliError> {
+async fn apply_or_drop(
+    operator: &OperatorContext,
+    args: &HeldEndDatesArgs,
+    endpoint: &Endpoint,
+) -> Result<(), CliError> {
     let (mut applied, mut dropped, mut kept) = (0, 0, Vec::new());
     let mut dropped_dates = Vec::new();
     let mut after: Option<String> = None;
@@ -118,7 +125,9 @@ async fn apply_or_drop(operator: &OperatorContext, args: &HeldEndDatesArgs, endp
     }
     let summary = json!({ "applied": applied, "dropped": dropped, "dropped_dates": dropped_dates, "kept": kept });
     operator.output.print(&summary, |_| {
-        let format_kept = |entry: &Value| format!("{} remains on hold: {}\n", format_cell(entry, "user_name"), format_cell(entry, "why"));
+        let format_kept = |entry: &Value| {
+            format!("{} remains on hold: {}\n", format_cell(entry, "user_name"), format_cell(entry, "why"))
+        };
         let kept: String = kept.iter().map(format_kept).collect();
         format!("{applied} applied, {dropped} dropped\n{kept}{}", render_dropped(&dropped_dates))
     })

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use woad_admin_api::user::{
-    ADD_CERTIFICATE, ADD_SSH_KEY, Certificate, RemoveSshKeyRequest, LINK_ACCOUNT, LinkedAccount, ProviderProtocol, REMOVE_CERTIFICATE,
-    REMOVE_SSH_KEY, SshKey, UNLINK_ACCOUNT,
+    ADD_CERTIFICATE, ADD_SSH_KEY, Certificate, LINK_ACCOUNT, LinkedAccount, ProviderProtocol, REMOVE_CERTIFICATE,
+    REMOVE_SSH_KEY, RemoveSshKeyRequest, SshKey, UNLINK_ACCOUNT,
 };
 
 use super::UserArgs;

@@ -3,15 +3,15 @@
 use clap::Args;
 use clap::builder::NonEmptyStringValueParser;
 use serde_json::{Value, json};
-use woad_admin_api::user_list::{UserAuthority, UserOrder, UserStatus};
 use woad_admin_api::user::LIST;
+use woad_admin_api::user_list::{UserAuthority, UserOrder, UserStatus};
 
 use super::view;
 use crate::admin::{ApiCall, Paginator};
 use crate::commands::OperatorContext;
 use crate::error::CliError;
 use crate::output::print_note;
-use crate::table::{render_columns, array_field};
+use crate::table::{array_field, render_columns};
 
 #[derive(Args)]
 pub(crate) struct ListUsersArgs {
@@ -36,12 +36,12 @@ pub(crate) struct ListUsersArgs {
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
     limit: Option<u32>,
     /// Continue after this position: a user name, or the position printed with the previous page.
-    #[arg(long, value_name = "PLACE")]
+    #[arg(long, value_name = "POSITION")]
     after: Option<String>,
     /// List only users with this email address.
     #[arg(
         long,
-        value_name = "MAIL",
+        value_name = "EMAIL",
         value_parser = NonEmptyStringValueParser::new(),
         conflicts_with_all = ["search", "status", "authority", "sort", "reverse", "limit", "after"]
     )]
@@ -78,10 +78,10 @@ pub(super) async fn list_administrators(operator: &OperatorContext, realm: &str)
 fn render_users(response: &Value, is_wide: bool) -> String {
     let rows = |row: fn(&Value) -> Vec<String>| array_field(response, "users").iter().map(row).collect::<Vec<_>>();
     if is_wide {
-        let headings = ["USER NAME", "NAME", "STATUS", "E-MAIL", "AUTHORITY", "AFFILIATION", "ENDS", "CREATED", "ID"];
+        let headings = ["USER NAME", "NAME", "STATUS", "EMAIL", "AUTHORITY", "AFFILIATION", "EXPIRES", "CREATED", "ID"];
         render_columns(&headings, &rows(view::build_wide_row))
     } else {
-        render_columns(&["USER NAME", "NAME", "STATUS", "E-MAIL"], &rows(view::build_row))
+        render_columns(&["USER NAME", "NAME", "STATUS", "EMAIL"], &rows(view::build_row))
     }
 }
 

@@ -1,5 +1,6 @@
 //! `woadctl user …` and `woadctl admin …`
 
+mod conflict;
 mod credentials;
 mod erasure;
 mod factors;
@@ -8,7 +9,6 @@ mod held_end_dates;
 mod identity;
 mod list;
 mod move_issuer;
-mod conflict;
 mod view;
 
 use std::path::PathBuf;
@@ -16,20 +16,20 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::Endpoint;
-use woad_admin_api::user_list::UserAuthority;
 use woad_admin_api::user::{
-    Attribute, CLEAR_END_TIME, CREATE, DELETE, GRANT, Label, REMOVE_ATTRIBUTE, REMOVE_LABEL, RESTORE, SET_ATTRIBUTE,
-    SET_END_TIME, SET_LABEL, SHOW, SUSPEND, SetEndTimeRequest, SetValueRequest, UPDATE, REVOKE,
+    Attribute, CLEAR_END_TIME, CREATE, DELETE, GRANT, Label, REMOVE_ATTRIBUTE, REMOVE_LABEL, RESTORE, REVOKE,
+    SET_ATTRIBUTE, SET_END_TIME, SET_LABEL, SHOW, SUSPEND, SetEndTimeRequest, SetValueRequest, UPDATE,
 };
+use woad_admin_api::user_list::UserAuthority;
 
 use super::idempotency::IdempotencyArgs;
-use super::labels::{parse_attribute, qualified_name, parse_label};
+use super::labels::{parse_attribute, parse_label, qualified_name};
 use super::{OperatorContext, empty_update_error};
 use crate::admin::{ApiCall, format_reference};
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::timestamp::{EndTime, EpochMillis, parse_end, parse_end_or_never};
 use crate::password;
+use crate::timestamp::{EndTime, EpochMillis, parse_end, parse_end_or_never};
 use conflict::RequestedLogins;
 
 pub(crate) use credentials::{AdminCommand, run_admin};
@@ -69,7 +69,8 @@ pub(crate) enum UserCommand {
     /// Grant a user the administrator or reader role of the realm.
     Grant(UserAuthorityArgs),
     /// Revoke a user's administrator or reader role.
-    Withdraw(UserAuthorityArgs),
+    #[command(alias = "withdraw")]
+    Revoke(UserAuthorityArgs),
     /// Manage a user's attributes.
     #[command(subcommand)]
     Attribute(AttributeCommand),
@@ -146,7 +147,7 @@ pub(crate) struct CreateUserArgs {
     #[arg(long)]
     suspended: bool,
     /// End time of the account. A date without a time means the end of that day.
-    #[arg(long, alias = "end-time", value_name = "MOMENT", value_parser = parse_end)]
+    #[arg(long, alias = "end-time", value_name = "TIME", value_parser = parse_end)]
     ends: Option<EpochMillis>,
     /// File with the password on its first line; - for standard input.
     #[arg(long, value_name = "FILE")]
@@ -180,7 +181,7 @@ pub(crate) struct SetEndTimeArgs {
     user: UserArgs,
     /// End time: a date such as 2027-01-31 (the end of that day), "2027-01-31 12:00", or `never`. The user's sessions
     /// and tokens are invalid from then on.
-    #[arg(value_name = "MOMENT", value_parser = parse_end_or_never)]
+    #[arg(value_name = "TIME", value_parser = parse_end_or_never)]
     end: EndTime,
 }
 
@@ -242,7 +243,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         }
         UserCommand::SetEndTime(args) => args.user.request(&CLEAR_END_TIME, &[]),
         UserCommand::Grant(args) => args.user.request(&GRANT, &[&args.authority.name()]),
-        UserCommand::Withdraw(args) => args.user.request(&REVOKE, &[&args.authority.name()]),
+        UserCommand::Revoke(args) => args.user.request(&REVOKE, &[&args.authority.name()]),
         UserCommand::Attribute(AttributeCommand::Set(SetAttributeArgs { user, attribute })) => {
             user.request_with_body(&SET_ATTRIBUTE, &[&attribute.name], &SetValueRequest { value: attribute.value })
         }
@@ -250,12 +251,16 @@ pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Res
         UserCommand::Label(LabelCommand::Set(UserLabelArgs { user, label })) => {
             user.request_with_body(&SET_LABEL, &[&qualified_name(&label)], &SetValueRequest { value: label.value })
         }
-        UserCommand::Label(LabelCommand::Remove(args)) => args.user.request(&REMOVE_LABEL, &[&qualified_name(&args.label)]),
+        UserCommand::Label(LabelCommand::Remove(args)) => {
+            args.user.request(&REMOVE_LABEL, &[&qualified_name(&args.label)])
+        }
         UserCommand::Certificate(identity::CertificateCommand::MoveIssuer(args)) => {
             return move_issuer::run(operator, args).await;
         }
         UserCommand::Certificate(identity::CertificateCommand::Add(certificate)) => certificate.into_request()?,
-        UserCommand::Certificate(identity::CertificateCommand::Remove(certificate)) => certificate.into_remove_request()?,
+        UserCommand::Certificate(identity::CertificateCommand::Remove(certificate)) => {
+            certificate.into_remove_request()?
+        }
         UserCommand::SshKey(command) => command.into_request()?,
         UserCommand::LinkIdentity(command) => command.into_request(),
     };
@@ -281,7 +286,9 @@ async fn create(operator: &OperatorContext, args: CreateUserArgs) -> Result<(), 
     let names = RequestedLogins::from_fields(&fields);
     let call = ApiCall::with_fields(&CREATE, &[&args.realm], fields).with_idempotency_key(args.idempotency.key());
     match operator.call_and_show(call, view::render_user).await {
-        Err(failure) => Err(names.explain_conflict(operator, &args.realm, args.idempotency.add_retry_hint(failure)).await),
+        Err(failure) => {
+            Err(names.explain_conflict(operator, &args.realm, args.idempotency.add_retry_hint(failure)).await)
+        }
         result => result,
     }
 }
@@ -296,7 +303,10 @@ async fn update(operator: &OperatorContext, args: &UpdateUserArgs) -> Result<(),
     }
     let UserArgs { realm, user } = &args.user;
     let names = RequestedLogins::from_fields(&fields);
-    match operator.call_and_show(ApiCall::with_fields(&UPDATE, &[realm, &format_reference(user)], fields), view::render_user).await {
+    match operator
+        .call_and_show(ApiCall::with_fields(&UPDATE, &[realm, &format_reference(user)], fields), view::render_user)
+        .await
+    {
         Err(failure) => Err(names.explain_conflict(operator, realm, failure).await),
         result => result,
     }

@@ -9,7 +9,7 @@ use crate::admin::ApiCall;
 use crate::commands::OperatorContext;
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
-use crate::table::{format_cell, array_field};
+use crate::table::{array_field, format_cell};
 
 #[derive(Args)]
 pub(crate) struct MoveIssuerArgs {
@@ -45,7 +45,9 @@ pub(crate) async fn run(operator: &OperatorContext, args: MoveIssuerArgs) -> Res
         after = next;
     }
     operator.output.print(&json!({ "moved": moved, "kept": kept }), |_| {
-        let format_kept = |entry: &Value| format!("{} is unchanged: {}\n", format_cell(entry, "user_name"), format_cell(entry, "why"));
+        let format_kept = |entry: &Value| {
+            format!("{} is unchanged: {}\n", format_cell(entry, "user_name"), format_cell(entry, "why"))
+        };
         let kept: String = kept.iter().map(format_kept).collect();
         format!("{moved} certificates have the new issuer\n{kept}")
     })

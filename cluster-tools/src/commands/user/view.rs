@@ -4,17 +4,17 @@ use serde_json::{Value, json};
 use woad_attribute_certificates::X500Name;
 
 use crate::commands::labels::format_labels;
-use crate::table::{self, format_cell, is_true, array_field};
+use crate::table::{self, array_field, format_cell, is_true};
 
 const USER_FIELDS: [(&str, &str); 23] = [
     ("id", "id"),
     ("user name", "user_name"),
     ("name", "name"),
     ("status", "status"),
-    ("ends", "end_time_ms"),
+    ("expires", "end_time_ms"),
     ("authorities", "authorities"),
     ("service account", "service_account"),
-    ("e-mail", "emails"),
+    ("email", "emails"),
     ("identity source", "identity_manager"),
     ("fields from source", "managed_fields"),
     ("external id", "external_id"),
@@ -35,8 +35,10 @@ const USER_FIELDS: [(&str, &str); 23] = [
 /// Returns the user's display name: the full name if one was given, otherwise the given and family names.
 pub(super) fn format_name(user: &Value) -> String {
     let part = |pointer: &str| user.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
-    let full_name = [part("/display_name"), part("/name/formatted")].into_iter().find(|full_name| !full_name.is_empty());
-    full_name.map_or_else(|| format!("{} {}", part("/name/given"), part("/name/family")).trim().to_owned(), str::to_owned)
+    let full_name =
+        [part("/display_name"), part("/name/formatted")].into_iter().find(|full_name| !full_name.is_empty());
+    full_name
+        .map_or_else(|| format!("{} {}", part("/name/given"), part("/name/family")).trim().to_owned(), str::to_owned)
 }
 
 fn collect_values(user: &Value, key: &str, name: &str) -> Vec<String> {
@@ -76,7 +78,12 @@ fn format_status(user: &Value) -> String {
 /// Builds a user's row in a list.
 pub(super) fn build_row(user: &Value) -> Vec<String> {
     let first = collect_values(user, "emails", "value").into_iter().next().unwrap_or_else(|| "-".to_owned());
-    vec![format_cell(user, "user_name"), format_cell(&json!({ "name": format_name(user) }), "name"), format_status(user), first]
+    vec![
+        format_cell(user, "user_name"),
+        format_cell(&json!({ "name": format_name(user) }), "name"),
+        format_status(user),
+        first,
+    ]
 }
 
 /// Builds a user's row with the additional columns of wide output.
@@ -133,7 +140,7 @@ mod tests {
             "groups": [{"full_name": "a"}, {"full_name": "a/b"}],
         });
         let expected = "id            1\nuser name     alice\nname          Alice Doe\nstatus        active\n\
-            authorities   administrator\ne-mail        a@example.org\n\
+            authorities   administrator\nemail         a@example.org\n\
             employment    employee number: 7 · department: IT\nroles         a b\nlabels        hr.cern/status=ok x\n\
             certificates  CN=Zo\u{eb},C=IT (/C=IT/CN=Zo\u{eb})\n\
             linked        oidc https://idp 1\ngroups        a a/b\n";

@@ -1,8 +1,8 @@
 //! `woadctl voms …`
 
 pub(crate) mod check;
+mod signer;
 mod view;
-mod lsc_file_path;
 
 pub(super) use view::render_voms_explanation;
 
@@ -17,7 +17,7 @@ use crate::admin::{ApiCall, Paginator};
 use crate::confirm::ConfirmationArgs;
 use crate::error::CliError;
 use crate::input;
-use crate::table::{format_cell, render_columns, array_field};
+use crate::table::{array_field, format_cell, render_columns};
 
 #[derive(Subcommand)]
 pub(crate) enum VomsCommand {
@@ -36,16 +36,16 @@ pub(crate) enum VomsCommand {
     /// List the members of a VO, with their certificate subjects in grid-mapfile notation.
     Members(ListVoMembersArgs),
     /// Print a certificate signing request to send to a certificate authority (CA).
-    Request(lsc_file_path::RequestCertificateArgs),
+    Request(signer::RequestCertificateArgs),
     /// Import the certificate issued by the CA. If its subject or issuer differs from the current certificate's, it
     /// stays pending until you switch to it.
-    ImportCertificate(lsc_file_path::ImportCertificateArgs),
+    ImportCertificate(signer::ImportCertificateArgs),
     /// Start signing with the pending certificate. Run the command again to switch back.
-    Switch(lsc_file_path::SwitchSignerArgs),
+    Switch(signer::SwitchSignerArgs),
     /// Print the line for the vomses file on users' machines.
     Vomses(VoArgs),
     /// Print the .lsc file for sites.
-    Lsc(lsc_file_path::PrintLscArgs),
+    Lsc(signer::PrintLscArgs),
     /// Request an attribute certificate from a VOMS server, and verify it as sites do. Exits with code 1 if a problem
     /// is found.
     Check(check::CheckVomsArgs),
@@ -82,7 +82,7 @@ pub(crate) struct CreateVoArgs {
     #[arg(long, value_name = "NUMBER")]
     port: u16,
     #[command(flatten)]
-    files: lsc_file_path::SignerFileArgs,
+    files: signer::SignerFileArgs,
     /// Subject of the certificate signing request. Default: the host name.
     #[arg(long, value_name = "DN", default_value = "", hide_default_value = true, conflicts_with = "certificate")]
     subject: String,
@@ -126,20 +126,23 @@ pub(crate) struct ListVoMembersArgs {
 pub(crate) async fn run(operator: &OperatorContext, command: VomsCommand) -> Result<(), CliError> {
     match command {
         VomsCommand::Create(args) => create(operator, args).await,
-        VomsCommand::List(args) => operator.call_and_show(ApiCall::new(&LIST, &[&args.realm]), view::render_vo_list).await,
+        VomsCommand::List(args) => {
+            operator.call_and_show(ApiCall::new(&LIST, &[&args.realm]), view::render_vo_list).await
+        }
         VomsCommand::Show(vo) => operator.call_and_show(ApiCall::new(&SHOW, &vo.path_params()), view::render_vo).await,
         VomsCommand::Set(args) => update(operator, args).await,
         VomsCommand::Delete(args) => {
-            let prompt = format!("Delete VO {} and its keys? No more attribute certificates are issued for it.", args.vo.vo);
+            let prompt =
+                format!("Delete VO {} and its keys? No more attribute certificates are issued for it.", args.vo.vo);
             operator.confirm(&args.confirmation, ApiCall::new(&SHOW, &args.vo.path_params()), &prompt).await?;
             operator.delete(ApiCall::new(&DELETE, &args.vo.path_params()), "VO", args.vo.vo.as_str()).await
         }
         VomsCommand::Members(args) => list_members(operator, &args).await,
-        VomsCommand::Request(args) => lsc_file_path::request_certificate(operator, args).await,
-        VomsCommand::ImportCertificate(args) => lsc_file_path::import_certificate(operator, &args).await,
-        VomsCommand::Switch(args) => lsc_file_path::switch(operator, &args).await,
-        VomsCommand::Vomses(vo) => lsc_file_path::print_vomses(operator, &vo).await,
-        VomsCommand::Lsc(args) => lsc_file_path::print_lsc(operator, &args).await,
+        VomsCommand::Request(args) => signer::request_certificate(operator, args).await,
+        VomsCommand::ImportCertificate(args) => signer::import_certificate(operator, &args).await,
+        VomsCommand::Switch(args) => signer::switch(operator, &args).await,
+        VomsCommand::Vomses(vo) => signer::print_vomses(operator, &vo).await,
+        VomsCommand::Lsc(args) => signer::print_lsc(operator, &args).await,
         VomsCommand::Check(args) => check::run(operator, args).await,
     }
 }
@@ -176,6 +179,9 @@ async fn list_members(operator: &OperatorContext, args: &ListVoMembersArgs) -> R
             let names = if names.is_empty() { vec!["-"] } else { names };
             names.into_iter().map(|name| vec![format_cell(member, "user_name"), name.to_owned()]).collect::<Vec<_>>()
         };
-        render_columns(&["USER NAME", "CERTIFICATE"], &array_field(output, "members").iter().flat_map(lines).collect::<Vec<_>>())
+        render_columns(
+            &["USER NAME", "CERTIFICATE"],
+            &array_field(output, "members").iter().flat_map(lines).collect::<Vec<_>>(),
+        )
     })
 }

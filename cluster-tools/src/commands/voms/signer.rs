@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use serde_json::{Value, json};
 use woad_admin_api::Secret;
-use woad_admin_api::voms::{IMPORT, ImportCertificateRequest, CREATE_CSR, CreateCsrRequest, SHOW, SWITCH};
+use woad_admin_api::voms::{CREATE_CSR, CreateCsrRequest, IMPORT, ImportCertificateRequest, SHOW, SWITCH};
 
 use super::{VoArgs, view};
 use crate::admin::ApiCall;
@@ -74,7 +74,10 @@ pub(crate) struct PrintLscArgs {
     other: bool,
 }
 
-pub(super) async fn request_certificate(operator: &OperatorContext, args: RequestCertificateArgs) -> Result<(), CliError> {
+pub(super) async fn request_certificate(
+    operator: &OperatorContext,
+    args: RequestCertificateArgs,
+) -> Result<(), CliError> {
     let body = CreateCsrRequest { new_key: args.new_key, subject: args.subject };
     let text = |response: &Value| string_field(response, "certificate_request");
     operator.call_and_show(ApiCall::with_body(&CREATE_CSR, &args.vo.path_params(), &body), text).await
@@ -84,14 +87,18 @@ fn string_field(object: &Value, name: &str) -> String {
     object.get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
 }
 
-pub(super) async fn import_certificate(operator: &OperatorContext, args: &ImportCertificateArgs) -> Result<(), CliError> {
+pub(super) async fn import_certificate(
+    operator: &OperatorContext,
+    args: &ImportCertificateArgs,
+) -> Result<(), CliError> {
     let certificate = input::read_text(&args.certificate)?.to_string();
     let key = args.key.as_deref().map(input::read_text).transpose()?.map(Secret);
     let call = ApiCall::with_body(&IMPORT, &args.vo.path_params(), &ImportCertificateRequest { certificate, key });
     operator
         .call_and_show(call, |vo| {
             let pending = vo.get("other_signer").filter(|signer| signer.get("replaced_ms").is_none());
-            let lsc = pending.map(|signer| format!("\n{} for the pending certificate:\n{}", file(vo), string_field(signer, "lsc")));
+            let lsc = pending
+                .map(|signer| format!("\n{} for the pending certificate:\n{}", file(vo), string_field(signer, "lsc")));
             view::render_vo(vo) + &lsc.unwrap_or_default()
         })
         .await
@@ -121,7 +128,9 @@ pub(super) async fn print_vomses(operator: &OperatorContext, args: &VoArgs) -> R
 
 pub(super) async fn print_lsc(operator: &OperatorContext, args: &PrintLscArgs) -> Result<(), CliError> {
     let vo = operator.call(ApiCall::new(&SHOW, &args.vo.path_params())).await?;
-    let signer = vo.get(if args.other { "other_signer" } else { "signer" }).ok_or_else(|| missing_certificate_error(&args.vo))?;
+    let signer = vo
+        .get(if args.other { "other_signer" } else { "signer" })
+        .ok_or_else(|| missing_certificate_error(&args.vo))?;
     let lsc = string_field(signer, "lsc");
     operator.output.print(&json!({ "file": file(&vo), "lsc": lsc }), |_| lsc.clone())
 }

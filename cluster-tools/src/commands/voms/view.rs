@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use woad_attribute_certificates::X500Name;
 
-use crate::table::{format_cell, render_columns, render_key_values, extract_rows};
+use crate::table::{extract_rows, format_cell, render_columns, render_key_values};
 
 const VO_FIELDS: [(&str, &str); 4] = [("name", "name"), ("host", "host"), ("port", "port"), ("created", "created_ms")];
 const SETTINGS_FIELDS: [(&str, &str); 6] = [
@@ -15,11 +15,13 @@ const SETTINGS_FIELDS: [(&str, &str); 6] = [
     ("proxies can be extended", "extendable_proxies"),
 ];
 const SIGNER_FIELDS: [(&str, &str); 4] =
-    [("certificate", "subject"), ("issuer", "issuer"), ("ends", "ends_ms"), ("signed until", "replaced_ms")];
+    [("certificate", "subject"), ("issuer", "issuer"), ("expires", "ends_ms"), ("signed until", "replaced_ms")];
 
 /// Renders a VO, followed by any required actions.
 pub(super) fn render_vo(vo: &Value) -> String {
-    let part = |name: &str, names: &[(&str, &str)]| vo.get(name).map(|part| render_key_values(part, names)).unwrap_or_default();
+    let part = |name: &str, names: &[(&str, &str)]| {
+        vo.get(name).map(|part| render_key_values(part, names)).unwrap_or_default()
+    };
     let mut out = format!("{}\n{}", render_key_values(vo, &VO_FIELDS), part("settings", &SETTINGS_FIELDS));
     for (heading, name) in [("\nSIGNS\n", "signer"), ("\nALTERNATIVE SIGNER\n", "other_signer")] {
         let signer = part(name, &SIGNER_FIELDS);
@@ -60,9 +62,10 @@ pub(in crate::commands) fn render_voms_explanation(response: &Value) -> String {
         return format!("{user}\nthe realm has no VO\n");
     }
     vos.iter().fold(user, |out, vo| {
-        let verdict = render_key_values(vo, &[("VO", "vo"), ("verdict", "verdict"), ("why", "why"), ("FQANs", "fqans")]);
+        let verdict =
+            render_key_values(vo, &[("VO", "vo"), ("verdict", "verdict"), ("reason", "why"), ("FQANs", "fqans")]);
         let groups = extract_rows(vo, "groups", &["group", "fqan", "told", "scope"]);
-        format!("{out}\n{verdict}\n{}", render_columns(&["GROUP", "FQAN", "TOLD", "TOKEN SCOPE"], &groups))
+        format!("{out}\n{verdict}\n{}", render_columns(&["GROUP", "FQAN", "INCLUDED", "TOKEN SCOPE"], &groups))
     })
 }
 
@@ -90,7 +93,7 @@ mod tests {
         let response = json!({"user_name": "alice", "subjects": ["CN=Al Ice", "CN=B"], "vos": [vo]});
         let expected = "user name     alice\ncertificates  /CN=Al Ice · /CN=B\n\n\
             VO       cms\nverdict  issued\nFQANs    /cms /cms/a\n\n\
-            GROUP  FQAN    TOLD    SCOPE OF TOKENS\ncms/a  /cms/a  always  wlcg.groups\n";
+            GROUP  FQAN    INCLUDED  TOKEN SCOPE\ncms/a  /cms/a  always    wlcg.groups\n";
         assert_eq!(render_voms_explanation(&response), expected);
     }
 }

@@ -29,7 +29,7 @@ mod tests {
     #[test]
     fn most_frequent_reason_comes_first() {
         let failures = ["a", "b", "b", "c", "d", "e", "f"].map(str::to_owned);
-        assert_eq!(summarise_failures(&failures), "2 times b; a; c; d; 2 times something else");
+        assert_eq!(summarise_failures(&failures), "2 times b; a; c; d; 2 times for other reasons");
         assert_eq!(summarise_failures(&failures[..1]), "a");
     }
 }

@@ -3,8 +3,8 @@
 //! Requests are sent at a fixed rate, whether or not earlier ones have completed (up to a limit), so that a stalled
 //! cluster cannot slow down the measurement. The writes revoke tokens that the token stream has just obtained.
 
-mod pacer;
 mod failure_summary;
+mod pacer;
 mod stats;
 mod tokens;
 mod writes;
@@ -15,9 +15,9 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use tokio::task::{JoinHandle, JoinSet};
 
+use super::node::DemoNode;
 use super::processes::KillTimes;
 use super::reporter::Reporter;
-use super::node::DemoNode;
 use super::steps::DemoCredentials;
 use super::verify::TokenVerifier;
 pub(super) use failure_summary::summarise_failures;
@@ -55,7 +55,12 @@ pub(super) struct LoadGenerator {
 
 impl LoadGenerator {
     /// Starts a token stream and a write stream for each of these nodes.
-    pub(super) fn start(nodes: &[Arc<DemoNode>], credentials: &DemoCredentials, verifier: &TokenVerifier, reporter: &Reporter) -> Self {
+    pub(super) fn start(
+        nodes: &[Arc<DemoNode>],
+        credentials: &DemoCredentials,
+        verifier: &TokenVerifier,
+        reporter: &Reporter,
+    ) -> Self {
         let started = Instant::now();
         let deadline = started + BEFORE_KILL + AFTER_KILL + KILL_MARGIN;
         let (events, event_receiver) = mpsc::unbounded_channel();

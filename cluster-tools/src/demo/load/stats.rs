@@ -92,7 +92,12 @@ impl LoadStats {
     pub(super) fn finish(&mut self, duration: Duration, kill_times: KillTimes) {
         self.duration = duration;
         self.tokens.latencies.sort_unstable();
-        let after = self.write_times.iter().filter(|(sent_at, _)| *sent_at >= kill_times.exited_at).map(|(_, acknowledged_at)| *acknowledged_at).min();
+        let after = self
+            .write_times
+            .iter()
+            .filter(|(sent_at, _)| *sent_at >= kill_times.exited_at)
+            .map(|(_, acknowledged_at)| *acknowledged_at)
+            .min();
         self.recovery_time = after.map(|acknowledged_at| acknowledged_at - kill_times.signalled_at);
     }
 
@@ -105,7 +110,11 @@ impl LoadStats {
 }
 
 /// Collects events until the last stream has ended, and prints progress periodically.
-pub(super) async fn collect(mut events: mpsc::UnboundedReceiver<LoadEvent>, started: Instant, reporter: Reporter) -> LoadStats {
+pub(super) async fn collect(
+    mut events: mpsc::UnboundedReceiver<LoadEvent>,
+    started: Instant,
+    reporter: Reporter,
+) -> LoadStats {
     let mut stats = LoadStats::default();
     let mut next = started + PROGRESS_INTERVAL;
     while let Some(event) = events.recv().await {
@@ -134,7 +143,11 @@ mod tests {
         let after = |ms| start + Duration::from_millis(ms);
         let mut stats = LoadStats::default();
         for (sent_at, acknowledged_at) in [(0, 5), (90, 130), (115, 900), (200, 700)] {
-            stats.record(LoadEvent::Acknowledged { token: String::new(), sent_at: after(sent_at), acknowledged_at: after(acknowledged_at) });
+            stats.record(LoadEvent::Acknowledged {
+                token: String::new(),
+                sent_at: after(sent_at),
+                acknowledged_at: after(acknowledged_at),
+            });
         }
         stats.finish(Duration::from_secs(1), KillTimes { signalled_at: after(100), exited_at: after(110) });
         assert_eq!(stats.recovery_time, Some(Duration::from_millis(600)));
@@ -144,7 +157,10 @@ mod tests {
     fn latency_quantiles_cover_all_requests() {
         let mut stats = LoadStats::default();
         for ms in (1..=101).rev() {
-            stats.record(LoadEvent::TokenCompleted { elapsed: Duration::from_millis(ms), failure: (ms == 7).then(|| "no".to_owned()) });
+            stats.record(LoadEvent::TokenCompleted {
+                elapsed: Duration::from_millis(ms),
+                failure: (ms == 7).then(|| "no".to_owned()),
+            });
         }
         let now = Instant::now();
         stats.finish(Duration::from_secs(2), KillTimes { signalled_at: now, exited_at: now });

@@ -27,7 +27,13 @@ pub(super) async fn run(stream: StreamContext, verifier: Arc<TokenVerifier>, rev
     pacer.join().await;
 }
 
-async fn request_and_verify(stream: &StreamContext, verifier: &TokenVerifier, revocation_queue: &mpsc::Sender<String>, due: Instant, number: u64) {
+async fn request_and_verify(
+    stream: &StreamContext,
+    verifier: &TokenVerifier,
+    revocation_queue: &mpsc::Sender<String>,
+    due: Instant,
+    number: u64,
+) {
     let issued = oauth::request_token(&stream.node, &stream.credentials).await;
     let elapsed = due.elapsed();
     let outcome = issued.and_then(|issued| {

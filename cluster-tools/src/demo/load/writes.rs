@@ -38,7 +38,9 @@ async fn revoke_with_retries(stream: &StreamContext, token: String) {
                 RevocationOutcome::Acknowledged => {
                     return emit(LoadEvent::Acknowledged { token, sent_at, acknowledged_at: Instant::now() });
                 }
-                RevocationOutcome::Unknown(_) if Instant::now() > stream.deadline + RETRY_GRACE => return emit(LoadEvent::Unacknowledged),
+                RevocationOutcome::Unknown(_) if Instant::now() > stream.deadline + RETRY_GRACE => {
+                    return emit(LoadEvent::Unacknowledged);
+                }
                 RevocationOutcome::Unknown(_) => emit(LoadEvent::WriteRetried),
             },
             Err(error) => return emit(LoadEvent::WriteRejected(error.to_string())),

@@ -9,10 +9,10 @@ use super::DemoCredentials;
 use super::kill_leader::FailoverOutcome;
 use super::revoke::{self, RevokedToken};
 use crate::admin::ApiCall;
-use crate::demo::error::DemoError;
-use crate::demo::reporter::Reporter;
-use crate::demo::node::DemoNode;
 use crate::demo::cluster::DemoCluster;
+use crate::demo::error::DemoError;
+use crate::demo::node::DemoNode;
+use crate::demo::reporter::Reporter;
 
 /// Time limit for recovery and for replicating a few seconds' worth of log.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(30);
@@ -27,7 +27,12 @@ pub(super) async fn run(
     let restarted = &failover.killed;
     let started = Instant::now();
     let pid = cluster.processes.start(restarted)?;
-    reporter.wait_with_progress(&format!("node {} is ready", restarted.number), cluster.wait_until_ready(restarted, CATCH_UP_TIMEOUT)).await?;
+    reporter
+        .wait_with_progress(
+            &format!("node {} is ready", restarted.number),
+            cluster.wait_until_ready(restarted, CATCH_UP_TIMEOUT),
+        )
+        .await?;
     reporter.print_event(&format!("node {} restarted (pid {pid}) and is ready", restarted.number), started.elapsed());
 
     let started = Instant::now();

@@ -4,13 +4,13 @@
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
-use woad_admin_api::cluster::{CREATE_JOIN_TOKEN, INIT, CreateJoinTokenRequest, STATUS};
+use woad_admin_api::cluster::{CREATE_JOIN_TOKEN, CreateJoinTokenRequest, INIT, STATUS};
 
 use crate::admin::ApiCall;
-use crate::demo::error::DemoError;
-use crate::demo::reporter::Reporter;
-use crate::demo::node::DemoNode;
 use crate::demo::cluster::DemoCluster;
+use crate::demo::error::DemoError;
+use crate::demo::node::DemoNode;
+use crate::demo::reporter::Reporter;
 use crate::table::array_field;
 
 /// A process starts in tens of milliseconds, but a cold start on a busy machine takes several seconds.
@@ -42,7 +42,12 @@ pub(super) async fn join_remaining_nodes(cluster: &mut DemoCluster, reporter: &R
     }
     for node in &nodes {
         let started = Instant::now();
-        reporter.wait_with_progress(&format!("node {} is ready", node.number), cluster.wait_until_ready(node, START_TIMEOUT)).await?;
+        reporter
+            .wait_with_progress(
+                &format!("node {} is ready", node.number),
+                cluster.wait_until_ready(node, START_TIMEOUT),
+            )
+            .await?;
         reporter.print_event(&format!("node {} returns 200 at {}/readyz", node.number, node.url), started.elapsed());
     }
     Ok(())
@@ -66,10 +71,19 @@ async fn init_first_node(cluster: &mut DemoCluster, node: &DemoNode, reporter: &
     Ok(())
 }
 
-async fn join_node(cluster: &mut DemoCluster, member: &DemoNode, node: &DemoNode, voters: usize, reporter: &Reporter) -> Result<(), DemoError> {
+async fn join_node(
+    cluster: &mut DemoCluster,
+    member: &DemoNode,
+    node: &DemoNode,
+    voters: usize,
+    reporter: &Reporter,
+) -> Result<(), DemoError> {
     let started = Instant::now();
-    let call =
-        ApiCall::with_body(&CREATE_JOIN_TOKEN, &[], &CreateJoinTokenRequest { valid_seconds: Some(JOIN_TOKEN_SECONDS), ..CreateJoinTokenRequest::default() });
+    let call = ApiCall::with_body(
+        &CREATE_JOIN_TOKEN,
+        &[],
+        &CreateJoinTokenRequest { valid_seconds: Some(JOIN_TOKEN_SECONDS), ..CreateJoinTokenRequest::default() },
+    );
     let response = member.call_admin(call).await?;
     let token = response.get("token").and_then(Value::as_str);
     node.write_join_token(token.ok_or_else(|| DemoError::CheckFailed("the response has no join token".to_owned()))?)?;
@@ -84,7 +98,10 @@ async fn join_node(cluster: &mut DemoCluster, member: &DemoNode, node: &DemoNode
         if count == voters { Ok(()) } else { Err(format!("{count} voters")) }
     });
     reporter.wait_with_progress(&condition, joined).await?;
-    reporter.print_event(&format!("node {} joined with the token and is a voter (pid {pid})", node.number), started.elapsed());
+    reporter.print_event(
+        &format!("node {} joined with the token and is a voter (pid {pid})", node.number),
+        started.elapsed(),
+    );
     Ok(())
 }
 

@@ -6,16 +6,16 @@ use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use super::DemoCredentials;
+use crate::demo::cluster::DemoCluster;
 use crate::demo::error::DemoError;
+use crate::demo::node::DemoNode;
 use crate::demo::oauth;
-use crate::demo::users::{GROUP_COUNT, USER_COUNT, DemoUsers, DemoUser};
-use crate::demo::user_flows::{REDIRECT_URI, SCOPE};
 use crate::demo::reporter::Reporter;
 use crate::demo::scim;
-use crate::demo::node::DemoNode;
-use crate::demo::cluster::DemoCluster;
+use crate::demo::user_flows::{REDIRECT_URI, SCOPE};
+use crate::demo::users::{DemoUser, DemoUsers, GROUP_COUNT, USER_COUNT};
 use crate::export::{ExportError, export_realm};
-use crate::import::records::{DEFAULT_CONCURRENCY, RecordImporter, RecordKind, Progress, ImportTotals};
+use crate::import::records::{DEFAULT_CONCURRENCY, ImportTotals, Progress, RecordImporter, RecordKind};
 
 /// The scopes of the administrator's token.
 pub(in crate::demo) const ADMIN_SCOPE: &str =
@@ -35,7 +35,11 @@ pub(in crate::demo) struct SeededRealm {
     pub(in crate::demo) bob: DemoUser,
 }
 
-pub(super) async fn run(cluster: &DemoCluster, credentials: &DemoCredentials, reporter: &Reporter) -> Result<SeededRealm, DemoError> {
+pub(super) async fn run(
+    cluster: &DemoCluster,
+    credentials: &DemoCredentials,
+    reporter: &Reporter,
+) -> Result<SeededRealm, DemoError> {
     let roles = cluster.fetch_roles().await?;
     let DemoUsers { administrator, alice, bob, records } = DemoUsers::new();
     let started = Instant::now();
@@ -61,7 +65,10 @@ pub(super) async fn run(cluster: &DemoCluster, credentials: &DemoCredentials, re
     let admin = DemoCredentials { client_id: client, secret, ..credentials.clone() };
     let token = oauth::request_token_for_scope(&roles.first_follower, &admin, ADMIN_SCOPE).await?;
     if token.value.lifetime_seconds != ADMIN_TOKEN_SECONDS {
-        return Err(DemoError::CheckFailed(format!("the administrator's token has a lifetime of {} s", token.value.lifetime_seconds)));
+        return Err(DemoError::CheckFailed(format!(
+            "the administrator's token has a lifetime of {} s",
+            token.value.lifetime_seconds
+        )));
     }
     let summary = format!("a token for {ADMIN_SCOPE}, valid for {} h", ADMIN_TOKEN_SECONDS / 3600);
     reporter.print_request(&roles.first_follower, "POST /token (client_credentials)", &summary, token.elapsed);
@@ -69,7 +76,12 @@ pub(super) async fn run(cluster: &DemoCluster, credentials: &DemoCredentials, re
     if user_count.value != USER_COUNT {
         return Err(DemoError::CheckFailed(format!("SCIM reports {} users", user_count.value)));
     }
-    reporter.print_request(&roles.leader, scim::COUNT_REQUEST, &format!("{} users, using that token", user_count.value), user_count.elapsed);
+    reporter.print_request(
+        &roles.leader,
+        scim::COUNT_REQUEST,
+        &format!("{} users, using that token", user_count.value),
+        user_count.elapsed,
+    );
     Ok(SeededRealm { public_client_id: public_client, admin_token: token.value.token, administrator, alice, bob })
 }
 
@@ -94,7 +106,10 @@ async fn import_records(
     let admin_error = |failure| DemoError::AdminApi { number: node.number, failure: Box::new(failure) };
     import.run(records, &mut totals).await.map_err(admin_error)?;
     if let Some(record_error) = totals.errors.first() {
-        return Err(DemoError::CheckFailed(format!("record {} was rejected: {}", record_error.line, record_error.reason)));
+        return Err(DemoError::CheckFailed(format!(
+            "record {} was rejected: {}",
+            record_error.line, record_error.reason
+        )));
     }
     let created = [RecordKind::Group, RecordKind::User, RecordKind::Membership].map(|kind| totals.counts_for(kind));
     if created != [(GROUP_COUNT, 0), (USER_COUNT, 0), (USER_COUNT, 0)] {

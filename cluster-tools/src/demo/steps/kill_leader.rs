@@ -6,14 +6,14 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 use super::DemoCredentials;
+use crate::demo::cluster::DemoCluster;
+use crate::demo::cpu_usage::CpuUsage;
+use crate::demo::dropped_connections;
 use crate::demo::error::DemoError;
 use crate::demo::load::{AFTER_KILL, BEFORE_KILL, LoadGenerator, LoadStats, summarise_failures};
-use crate::demo::cpu_usage::CpuUsage;
-use crate::demo::reporter::{Reporter, format_elapsed};
 use crate::demo::node::DemoNode;
-use crate::demo::dropped_connections;
+use crate::demo::reporter::{Reporter, format_elapsed};
 use crate::demo::verify::TokenVerifier;
-use crate::demo::cluster::DemoCluster;
 
 /// The minimum load, in requests per second over both surviving nodes.
 const MIN_TOKENS_PER_SECOND: f64 = 200.0;
@@ -51,8 +51,10 @@ pub(super) async fn run(
         AFTER_KILL.as_secs()
     ));
     let seconds = (BEFORE_KILL + AFTER_KILL).as_secs();
-    reporter
-        .print_result(&format!("Clients request tokens from nodes {}, and revoke some, for {seconds} s.", names.join(" and ")));
+    reporter.print_result(&format!(
+        "Clients request tokens from nodes {}, and revoke some, for {seconds} s.",
+        names.join(" and ")
+    ));
     let load = LoadGenerator::start(&survivors, credentials, &verifier, reporter);
     sleep(BEFORE_KILL).await;
     let kill_times = cluster.processes.kill(killed.number).await?;
@@ -123,9 +125,16 @@ fn find_missed_targets(stats: &LoadStats) -> Vec<String> {
         missed.push(format!("{failed} of {} token requests failed: {reason}", tokens.sent));
     }
     if !writes.is_empty() {
-        missed.push(format!("{} of {} writes were rejected: {}", writes.len(), stats.writes_sent, summarise_failures(writes)));
+        missed.push(format!(
+            "{} of {} writes were rejected: {}",
+            writes.len(),
+            stats.writes_sent,
+            summarise_failures(writes)
+        ));
     }
-    for (kind, sent, minimum) in [("tokens", stats.tokens.sent, MIN_TOKENS_PER_SECOND), ("writes", stats.writes_sent, MIN_WRITES_PER_SECOND)] {
+    for (kind, sent, minimum) in
+        [("tokens", stats.tokens.sent, MIN_TOKENS_PER_SECOND), ("writes", stats.writes_sent, MIN_WRITES_PER_SECOND)]
+    {
         if stats.per_second(sent) < minimum {
             missed.push(format!("Fewer than {minimum} {kind} per second were requested"));
         }
@@ -153,10 +162,8 @@ mod tests {
         assert_eq!(find_missed_targets(&stats), Vec::<String>::new());
         stats.tokens.failures.push("no answer".to_owned());
         stats.recovery_time = Some(Duration::from_millis(2769));
-        let expected = [
-            "1 of 1000 token requests failed: no answer",
-            "It took 2.8 s, more than 2 s, until a write was acknowledged again",
-        ];
+        let expected =
+            ["1 of 1000 token requests failed: no answer", "Writes resumed only after 2.8 s; the limit is 2 s"];
         assert_eq!(find_missed_targets(&stats), expected);
     }
 }

@@ -2,11 +2,11 @@
 
 mod catch_up;
 mod form_cluster;
-mod registration;
-mod kill_leader;
 mod import_users;
+mod kill_leader;
 mod provision;
 mod read_back;
+mod registration;
 mod restore;
 mod revoke;
 mod suspend;
@@ -17,9 +17,9 @@ use serde_json::{Map, Value};
 use woad_admin_api::JsonObject;
 use woad_admin_api::client::{CREATE, CreateClientRequest};
 
-use super::error::{DemoStepError, DemoError};
-use super::reporter::Reporter;
 use super::cluster::DemoCluster;
+use super::error::{DemoError, DemoStepError};
+use super::reporter::Reporter;
 use crate::admin::ApiCall;
 
 pub(super) use import_users::SeededRealm;
@@ -49,19 +49,23 @@ const REGISTRATION: &str = "A user requests an account and is approved";
 /// Builds a request that creates a client with these fields.
 fn build_create_client_request(realm: &str, fields: Value) -> ApiCall {
     let fields = if let Value::Object(fields) = fields { fields } else { Map::default() };
-    ApiCall::with_body(&CREATE, &[realm], &CreateClientRequest { client_id: None, template: None, client: JsonObject(fields) })
+    ApiCall::with_body(
+        &CREATE,
+        &[realm],
+        &CreateClientRequest { client_id: None, template: None, client: JsonObject(fields) },
+    )
 }
 
 macro_rules! step {
-    ($world:ident, $report:ident, $name:expr, $step:expr) => {{
-        $report.step($name);
-        $world.begin();
+    ($cluster:ident, $report:ident, $name:expr, $step:expr) => {{
+        $report.begin_step($name);
+        $cluster.begin_step();
         match $step.await {
-            Ok(told) => match $world.processes.check() {
-                Ok(()) => told,
-                Err(why) => return Err(DemoStepError::boxed($name, why)),
+            Ok(value) => match $cluster.processes.check_running() {
+                Ok(()) => value,
+                Err(error) => return Err(DemoStepError::boxed($name, error)),
             },
-            Err(why) => return Err(DemoStepError::boxed($name, $world.explain(why))),
+            Err(error) => return Err(DemoStepError::boxed($name, $cluster.find_root_cause(error))),
         }
     }};
 }
@@ -75,7 +79,9 @@ pub(super) async fn run_all(cluster: &mut DemoCluster, reporter: &Reporter) -> R
     let failed_step = match run_scenario_steps(cluster, &credentials, &seeded, reporter).await {
         Ok(()) => None,
         // After a failed restore there is no data left to try.
-        Err(error) if reporter.is_strict() || error.step == RESTORE || matches!(error.cause, DemoError::NodeExited { .. }) => {
+        Err(error)
+            if reporter.is_strict() || error.step == RESTORE || matches!(error.cause, DemoError::NodeExited { .. }) =>
+        {
             return Err(error);
         }
         Err(error) => {
@@ -102,7 +108,10 @@ async fn run_scenario_steps(
     step!(cluster, reporter, READ_BACK, read_back::run(cluster, &failover, credentials, reporter));
     // Checked only now: a lost write is worse than a slow response, so it takes precedence if both occur.
     if !failover.missed_targets.is_empty() {
-        return Err(DemoStepError::boxed(KILL_LEADER, DemoError::TargetsMissed(failover.missed_targets.join(". ")).with_cpu_usage(failover.cpu_usage)));
+        return Err(DemoStepError::boxed(
+            KILL_LEADER,
+            DemoError::TargetsMissed(failover.missed_targets.join(". ")).with_cpu_usage(failover.cpu_usage),
+        ));
     }
     step!(cluster, reporter, RESTORE, restore::run(cluster, credentials, seeded, &revoked, reporter));
     step!(cluster, reporter, REGISTRATION, registration::run(cluster, credentials, seeded, reporter));

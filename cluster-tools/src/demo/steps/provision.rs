@@ -9,9 +9,9 @@ use woad_admin_api::JsonObject;
 use woad_admin_api::realm::{self, CreateRealmRequest, UpdateRealmRequest};
 
 use crate::admin::ApiCall;
+use crate::demo::cluster::DemoCluster;
 use crate::demo::error::DemoError;
 use crate::demo::reporter::Reporter;
-use crate::demo::cluster::DemoCluster;
 
 /// The ID of the demo's realm.
 const REALM: &str = "demo";

@@ -8,11 +8,11 @@ use tokio::task::JoinSet;
 
 use super::DemoCredentials;
 use super::kill_leader::FailoverOutcome;
+use crate::demo::cluster::DemoCluster;
 use crate::demo::error::DemoError;
+use crate::demo::node::DemoNode;
 use crate::demo::oauth;
 use crate::demo::reporter::Reporter;
-use crate::demo::node::DemoNode;
-use crate::demo::cluster::DemoCluster;
 
 /// Maximum number of concurrent introspection requests.
 const CONCURRENCY: usize = 16;
@@ -29,7 +29,11 @@ pub(super) async fn run(
         let started = Instant::now();
         let still_active = count_active(node, credentials, &stats.acknowledged).await?;
         reporter.print_event(
-            &format!("node {}: {} acknowledged writes read back, {still_active} lost", node.number, stats.acknowledged.len()),
+            &format!(
+                "node {}: {} acknowledged writes read back, {still_active} lost",
+                node.number,
+                stats.acknowledged.len()
+            ),
             started.elapsed(),
         );
         lost += still_active;
@@ -51,13 +55,16 @@ pub(super) async fn run(
     }
     reporter.print_detail("           lost acknowledged writes: 0");
     let writes = stats.acknowledged.len();
-    reporter
-        .print_result(&format!("All three nodes have all {writes} writes that were acknowledged around the kill."));
+    reporter.print_result(&format!("All three nodes have all {writes} writes that were acknowledged around the kill."));
     Ok(())
 }
 
 /// Counts how many of these tokens a node reports as active.
-async fn count_active(node: &Arc<DemoNode>, credentials: &DemoCredentials, tokens: &[String]) -> Result<usize, DemoError> {
+async fn count_active(
+    node: &Arc<DemoNode>,
+    credentials: &DemoCredentials,
+    tokens: &[String],
+) -> Result<usize, DemoError> {
     let permits = Arc::new(Semaphore::new(CONCURRENCY));
     let mut requests = JoinSet::new();
     for token in tokens {

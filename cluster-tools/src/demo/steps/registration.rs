@@ -12,11 +12,11 @@ use woad_admin_api::realm::{self, UpdateRealmRequest};
 
 use super::{DemoCredentials, SeededRealm};
 use crate::admin::ApiCall;
+use crate::demo::cluster::DemoCluster;
 use crate::demo::error::DemoError;
+use crate::demo::node::DemoNode;
 use crate::demo::oauth::no_response_error;
 use crate::demo::reporter::Reporter;
-use crate::demo::node::DemoNode;
-use crate::demo::cluster::DemoCluster;
 use crate::table::array_field;
 
 const CREATE_REQUEST: &str = "POST /registration/create";
@@ -47,10 +47,14 @@ pub(super) async fn run(
     let confirmation = fetch_latest_email(confirm_node, reporter).await?;
     let secret = confirmation.text.lines().find_map(|line| Some(line.split_once("/register/confirm/")?.1));
     let secret = secret.ok_or_else(|| DemoError::CheckFailed("the email has no confirmation link".to_owned()))?;
-    let request = confirm_node.client.post(format!("{}/registration/verify", confirm_node.url)).form(&[("token", secret)]);
+    let request =
+        confirm_node.client.post(format!("{}/registration/verify", confirm_node.url)).form(&[("token", secret)]);
     send_and_check(confirm_node, CONFIRM_REQUEST, request, StatusCode::SEE_OTHER, "", reporter).await?;
 
-    let request = approve_node.client.post(format!("{}/registration/approve/{id}", approve_node.url)).bearer_auth(&seeded.admin_token);
+    let request = approve_node
+        .client
+        .post(format!("{}/registration/approve/{id}", approve_node.url))
+        .bearer_auth(&seeded.admin_token);
     send_and_check(approve_node, APPROVE_REQUEST, request, StatusCode::OK, "APPROVED", reporter).await?;
     reporter.print_result(&format!(
         "Cleo registered on node {}, confirmed her email address on node {}, and was approved on node {}.",
@@ -58,7 +62,7 @@ pub(super) async fn run(
     ));
     let welcome = fetch_latest_email(approve_node, reporter).await?;
     reporter.print_result(&format!(
-        "The demo has no mail server: woadctl mail list and mail show display her emails, {confirmation} and {welcome}."
+        "The demo has no mail server: woadctl email list and email show display her emails, {confirmation} and {welcome}."
     ));
     Ok(())
 }
@@ -80,7 +84,11 @@ async fn send_and_check(
     let actual_state = json.get("status").and_then(Value::as_str).unwrap_or_default();
     if status != expected_status || actual_state != expected_state {
         let error = json.get("error").and_then(Value::as_str).unwrap_or(actual_state);
-        return Err(DemoError::UnexpectedResponse { number: node.number, request: request_label, detail: format!("{} {error}", status.as_u16()) });
+        return Err(DemoError::UnexpectedResponse {
+            number: node.number,
+            request: request_label,
+            detail: format!("{} {error}", status.as_u16()),
+        });
     }
     reporter.print_request(node, request_label, &format!("{} {actual_state}", status.as_u16()), started.elapsed());
     Ok(json)
@@ -102,7 +110,8 @@ impl fmt::Display for QueuedEmail {
 async fn fetch_latest_email(node: &DemoNode, reporter: &Reporter) -> Result<QueuedEmail, DemoError> {
     let started = Instant::now();
     let messages = node.call_admin(ApiCall::new(&outbox::LIST, &[]).query("kind", "mail")).await?;
-    let latest = array_field(&messages, "messages").iter().find(|email| email.get("to").is_some_and(|to| to == APPLICANT_EMAIL));
+    let latest =
+        array_field(&messages, "messages").iter().find(|email| email.get("to").is_some_and(|to| to == APPLICANT_EMAIL));
     let id = latest.and_then(|email| email.get("id")?.as_str());
     let id = id.ok_or_else(|| DemoError::CheckFailed(format!("there is no email to {APPLICANT_EMAIL}")))?;
     let email = node.call_admin(ApiCall::new(&outbox::SHOW, &[id])).await?;

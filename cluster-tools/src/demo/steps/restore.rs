@@ -9,20 +9,20 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
-use woad_backup::{TargetAddress, BackupTarget};
+use woad_backup::{BackupTarget, TargetAddress};
 
 use super::revoke::{self, RevokedToken};
 use super::{DemoCredentials, SeededRealm, form_cluster, voms};
 use crate::commands::backup::{CreatedBackup, create_backup};
+use crate::demo::cluster::DemoCluster;
 use crate::demo::error::DemoError;
+use crate::demo::node::DemoNode;
 use crate::demo::oauth;
-use crate::demo::users::USER_COUNT;
-use crate::demo::user_flows;
 use crate::demo::reporter::Reporter;
 use crate::demo::scim;
-use crate::demo::node::DemoNode;
+use crate::demo::user_flows;
+use crate::demo::users::USER_COUNT;
 use crate::demo::verify::TokenVerifier;
-use crate::demo::cluster::DemoCluster;
 use crate::import::records::Progress;
 use crate::units;
 
@@ -62,8 +62,13 @@ pub(super) async fn run(
     let all_ready = started.elapsed().as_secs_f64();
     cluster.refresh_node_ids().await;
     let ids: Vec<String> = cluster.nodes.iter().map(|node| node.id().to_string()).collect();
-    reporter.print_result(&format!("One node is serving again after {first_ready:.1} s, all three after {all_ready:.1} s."));
-    reporter.print_result(&format!("They are nodes {} of the new cluster, because node IDs are never reused.", ids.join(", ")));
+    reporter.print_result(&format!(
+        "One node is serving again after {first_ready:.1} s, all three after {all_ready:.1} s."
+    ));
+    reporter.print_result(&format!(
+        "They are nodes {} of the new cluster, because node IDs are never reused.",
+        ids.join(", ")
+    ));
 
     check_old_tokens(cluster, credentials, &old, revoked, reporter).await?;
     check_sign_in(cluster, seeded, reporter).await?;
@@ -101,7 +106,8 @@ async fn destroy_data(cluster: &mut DemoCluster, reporter: &Reporter) -> Result<
 /// Restores the first node of a new cluster, and waits until it is ready.
 async fn restore_first_node(cluster: &mut DemoCluster, backups: &Path, reporter: &Reporter) -> Result<(), DemoError> {
     let Some(node) = cluster.nodes.first().cloned() else { return Ok(()) };
-    let (bundle, new_bundle) = (cluster.bundle_path(), PathBuf::from(format!("{}.new", cluster.bundle_path().display())));
+    let (bundle, new_bundle) =
+        (cluster.bundle_path(), PathBuf::from(format!("{}.new", cluster.bundle_path().display())));
     let started = Instant::now();
     let options: [&OsStr; 7] = [
         "--from".as_ref(),
@@ -114,7 +120,10 @@ async fn restore_first_node(cluster: &mut DemoCluster, backups: &Path, reporter:
     ];
     let output = cluster.processes.run_command(&node, "restore", &options).await?;
     reporter.print_event("woad restore, for node 1:", started.elapsed());
-    output.lines().filter(|line| !line.is_empty()).for_each(|line| reporter.print_detail(&format!("             {line}")));
+    output
+        .lines()
+        .filter(|line| !line.is_empty())
+        .for_each(|line| reporter.print_detail(&format!("             {line}")));
     // The new bundle opens the backups of both clusters.
     fs::rename(&new_bundle, &bundle).map_err(|source| DemoError::File { path: bundle, source })?;
 
@@ -139,7 +148,10 @@ async fn check_old_tokens(
         reporter.print_request(node, "GET /jwk", "the keys that verify the old token", keys.elapsed);
         let active = oauth::check_active(node, credentials, &old.value).await?;
         if !active.value {
-            return Err(DemoError::CheckFailed(format!("node {} reports a token from before the data loss as inactive", node.number)));
+            return Err(DemoError::CheckFailed(format!(
+                "node {} reports a token from before the data loss as inactive",
+                node.number
+            )));
         }
         reporter.print_request(node, "POST /introspect", "active", active.elapsed);
         revoke::expect_inactive(node, credentials, &revoked.0, reporter).await?;
@@ -153,13 +165,21 @@ async fn check_sign_in(cluster: &DemoCluster, seeded: &SeededRealm, reporter: &R
     let (client, alice) = (&seeded.public_client_id, &seeded.alice);
     let signed_in = user_flows::sign_in(node, client, alice).await?;
     let (code, verifier, visited) = signed_in.value;
-    reporter.print_request(node, &visited.join(", "), &format!("{} signs in and consents; an authorization code", alice.name), signed_in.elapsed);
+    reporter.print_request(
+        node,
+        &visited.join(", "),
+        &format!("{} signs in and consents; an authorization code", alice.name),
+        signed_in.elapsed,
+    );
     let tokens = user_flows::exchange_code(other, client, (&code, &verifier)).await?;
     reporter.print_request(other, "POST /token (code, PKCE)", "access, refresh and ID token", tokens.elapsed);
     let userinfo = user_flows::fetch_userinfo(node, &tokens.value.access).await?;
     let name = userinfo.value.as_ref().and_then(|info| info.get("preferred_username")).and_then(Value::as_str);
     if name != Some(&alice.name) {
-        return Err(DemoError::CheckFailed(format!("node {} identifies {} as a different user", node.number, alice.name)));
+        return Err(DemoError::CheckFailed(format!(
+            "node {} identifies {} as a different user",
+            node.number, alice.name
+        )));
     }
     reporter.print_request(node, "GET /userinfo", &alice.name, userinfo.elapsed);
     let console = user_flows::open_console(other, &seeded.administrator).await?;

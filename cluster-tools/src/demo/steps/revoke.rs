@@ -4,15 +4,19 @@ use std::sync::Arc;
 
 use super::DemoCredentials;
 use crate::demo::error::DemoError;
+use crate::demo::node::DemoNode;
 use crate::demo::oauth::{self, RevocationOutcome};
 use crate::demo::reporter::Reporter;
-use crate::demo::node::DemoNode;
 
 /// A token that was active on every node and has since been revoked.
 pub(super) struct RevokedToken(pub(super) String);
 
 /// Issues a token on the first of these nodes and revokes it on the last.
-pub(super) async fn run(nodes: &[Arc<DemoNode>], credentials: &DemoCredentials, reporter: &Reporter) -> Result<RevokedToken, DemoError> {
+pub(super) async fn run(
+    nodes: &[Arc<DemoNode>],
+    credentials: &DemoCredentials,
+    reporter: &Reporter,
+) -> Result<RevokedToken, DemoError> {
     let (Some(issuer), Some(revoker)) = (nodes.first(), nodes.last()) else {
         return Err(DemoError::CheckFailed("no node is left".to_owned()));
     };
@@ -27,7 +31,10 @@ pub(super) async fn run(nodes: &[Arc<DemoNode>], credentials: &DemoCredentials, 
     }
     let revoked = oauth::revoke(revoker, credentials, &issued.value).await?;
     if let RevocationOutcome::Unknown(reason) = revoked.value {
-        return Err(DemoError::CheckFailed(format!("node {} did not acknowledge the revocation: {reason}", revoker.number)));
+        return Err(DemoError::CheckFailed(format!(
+            "node {} did not acknowledge the revocation: {reason}",
+            revoker.number
+        )));
     }
     reporter.print_request(revoker, "POST /revoke", "200, stored durably by a quorum", revoked.elapsed);
     for node in nodes {

@@ -7,10 +7,10 @@ use woad_admin_api::user::SUSPEND;
 
 use super::{DemoCredentials, SeededRealm};
 use crate::admin::{ApiCall, format_reference};
-use crate::demo::error::DemoError;
-use crate::demo::user_flows::{self, RefreshOutcome, UserTokens};
-use crate::demo::reporter::Reporter;
 use crate::demo::cluster::DemoCluster;
+use crate::demo::error::DemoError;
+use crate::demo::reporter::Reporter;
+use crate::demo::user_flows::{self, RefreshOutcome, UserTokens};
 
 pub(super) async fn run(
     cluster: &DemoCluster,
@@ -32,9 +32,14 @@ pub(super) async fn run(
 
     for node in &cluster.nodes {
         let userinfo = user_flows::fetch_userinfo(node, &access).await?;
-        let info = userinfo.value.ok_or_else(|| DemoError::CheckFailed(format!("node {} rejects a new token", node.number)))?;
+        let info = userinfo
+            .value
+            .ok_or_else(|| DemoError::CheckFailed(format!("node {} rejects a new token", node.number)))?;
         if info.get("preferred_username").and_then(Value::as_str) != Some(&bob.name) {
-            return Err(DemoError::CheckFailed(format!("node {} identifies {} as a different user", node.number, bob.name)));
+            return Err(DemoError::CheckFailed(format!(
+                "node {} identifies {} as a different user",
+                node.number, bob.name
+            )));
         }
         let groups = info.get("wlcg.groups").map(Value::to_string).unwrap_or_default();
         reporter.print_request(node, "GET /userinfo", &format!("{}, groups {groups}", bob.name), userinfo.elapsed);
@@ -50,7 +55,9 @@ pub(super) async fn run(
     reporter.print_request(admin_node, &request, "suspended", started.elapsed());
 
     for node in &cluster.nodes {
-        let violation = |problem: &str| DemoError::CheckFailed(format!("node {}: {problem}, although the user is suspended", node.number));
+        let violation = |problem: &str| {
+            DemoError::CheckFailed(format!("node {}: {problem}, although the user is suspended", node.number))
+        };
         let active = user_flows::check_active(node, credentials, &access).await?;
         if active.value {
             return Err(violation("a token is active"));
@@ -64,7 +71,9 @@ pub(super) async fn run(
         let refreshed = user_flows::refresh(node, client, &refresh).await?;
         match refreshed.value {
             RefreshOutcome::Accepted => return Err(violation("a token is refreshed")),
-            RefreshOutcome::Rejected(description) => reporter.print_request(node, "POST /token (refresh)", &description, refreshed.elapsed),
+            RefreshOutcome::Rejected(description) => {
+                reporter.print_request(node, "POST /token (refresh)", &description, refreshed.elapsed)
+            }
         }
     }
 

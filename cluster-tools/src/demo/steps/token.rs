@@ -4,15 +4,19 @@
 use serde_json::Value;
 
 use super::DemoCredentials;
+use crate::demo::cluster::DemoCluster;
 use crate::demo::error::DemoError;
 use crate::demo::oauth;
 use crate::demo::reporter::Reporter;
 use crate::demo::verify::TokenVerifier;
-use crate::demo::cluster::DemoCluster;
 
 const DISCOVERY_PATH: &str = "/.well-known/openid-configuration";
 
-pub(super) async fn run(cluster: &DemoCluster, credentials: &DemoCredentials, reporter: &Reporter) -> Result<TokenVerifier, DemoError> {
+pub(super) async fn run(
+    cluster: &DemoCluster,
+    credentials: &DemoCredentials,
+    reporter: &Reporter,
+) -> Result<TokenVerifier, DemoError> {
     let roles = cluster.fetch_roles().await?;
     // The realm was created through the first follower, so the second has it only through replication.
     let issued = oauth::request_token(&roles.second_follower, credentials).await?;
@@ -37,10 +41,15 @@ pub(super) async fn run(cluster: &DemoCluster, credentials: &DemoCredentials, re
 
     let active = oauth::check_active(&roles.first_follower, credentials, &issued.value).await?;
     if !active.value {
-        return Err(DemoError::CheckFailed(format!("node {} reports a new token as inactive", roles.first_follower.number)));
+        return Err(DemoError::CheckFailed(format!(
+            "node {} reports a new token as inactive",
+            roles.first_follower.number
+        )));
     }
     reporter.print_request(&roles.first_follower, "POST /introspect", "active", active.elapsed);
     let (issuer, publisher) = (roles.second_follower.number, roles.leader.number);
-    reporter.print_result(&format!("The token was issued by node {issuer} and verified with the keys that node {publisher} publishes."));
+    reporter.print_result(&format!(
+        "The token was issued by node {issuer} and verified with the keys that node {publisher} publishes."
+    ));
     Ok(verifier)
 }

@@ -11,12 +11,12 @@ use woad_admin_api::voms::{CREATE, CreateVoRequest, IMPORT, ImportCertificateReq
 
 use super::{DemoCredentials, SeededRealm};
 use crate::admin::{ApiCall, format_reference};
+use crate::demo::cluster::DemoCluster;
 use crate::demo::error::DemoError;
 use crate::demo::grid::{HOST, VO};
 use crate::demo::grid_client::{self, IssuedProxy};
-use crate::demo::reporter::Reporter;
 use crate::demo::node::DemoNode;
-use crate::demo::cluster::DemoCluster;
+use crate::demo::reporter::Reporter;
 
 /// Time limit for the VO's listener to open. Nodes check for new VOs twice a second.
 const LISTENER_TIMEOUT: Duration = Duration::from_secs(10);
@@ -34,12 +34,22 @@ pub(super) async fn run(
     let proxy = obtain_proxy(cluster, &roles.first_follower, reporter).await?;
     let fqans: Vec<&str> = proxy.fqans.iter().map(|fqan| fqan.trim_end_matches(NO_ROLE_SUFFIX)).collect();
     let (name, number) = (&seeded.alice.name, roles.first_follower.number);
-    reporter.print_result(&format!("{name} got a proxy from node {number}, using {}: {}.", proxy.client, fqans.join(", ")));
+    reporter.print_result(&format!(
+        "{name} got a proxy from node {number}, using {}: {}.",
+        proxy.client,
+        fqans.join(", ")
+    ));
     Ok(())
 }
 
 /// Creates the VO with a certificate from the demo's CA, and links the user's certificate to the account.
-async fn create_vo(cluster: &DemoCluster, node: &DemoNode, realm: &str, user_name: &str, reporter: &Reporter) -> Result<(), DemoError> {
+async fn create_vo(
+    cluster: &DemoCluster,
+    node: &DemoNode,
+    realm: &str,
+    user_name: &str,
+    reporter: &Reporter,
+) -> Result<(), DemoError> {
     let text = |response: &Value, pointer: &str| {
         let value = response.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
         value.ok_or_else(|| DemoError::CheckFailed(format!("the VO response has no {pointer}")))
@@ -74,7 +84,11 @@ async fn create_vo(cluster: &DemoCluster, node: &DemoNode, realm: &str, user_nam
 }
 
 /// Gets a proxy from this node. Afterwards, the `vomses` file lists all three nodes.
-pub(super) async fn obtain_proxy(cluster: &mut DemoCluster, node: &Arc<DemoNode>, reporter: &Reporter) -> Result<IssuedProxy, DemoError> {
+pub(super) async fn obtain_proxy(
+    cluster: &mut DemoCluster,
+    node: &Arc<DemoNode>,
+    reporter: &Reporter,
+) -> Result<IssuedProxy, DemoError> {
     let address = (node.https_address.ip(), cluster.grid.port);
     let connect = async || TcpStream::connect(address).await.map(drop).map_err(|error| error.to_string());
     cluster.wait_until(&format!("the VOMS listener of node {}", node.number), LISTENER_TIMEOUT, connect).await?;

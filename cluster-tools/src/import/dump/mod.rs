@@ -18,8 +18,8 @@ use jiff::tz::TimeZone;
 
 use crate::error::CliError;
 use crate::output::print_note;
-use statement::{StatementReader, SqlToken, SqlTokenizer};
-pub(super) use table::{RowCells, DatabaseDump, RowIndex, DumpRow, DumpTable};
+use statement::{SqlToken, SqlTokenizer, StatementReader};
+pub(super) use table::{DatabaseDump, DumpRow, DumpTable, RowCells, RowIndex};
 
 /// The leading bytes of unsupported formats, each with the program or option that produces it.
 const UNSUPPORTED_FORMATS: [(&[u8], &str); 5] = [
@@ -87,7 +87,9 @@ fn parse_columns(tokens: &mut TokenStream<'_>) -> Vec<(String, Option<bool>)> {
         ["primary", "unique", "key", "index", "constraint", "foreign", "fulltext", "spatial", "check", "period"];
     let mut columns = Vec::new();
     while let Some(first) = tokens.next() {
-        if let Some(name) = first.to_identifier().filter(|_| !constraint_keywords.iter().any(|word| first.is_keyword(word))) {
+        if let Some(name) =
+            first.to_identifier().filter(|_| !constraint_keywords.iter().any(|word| first.is_keyword(word)))
+        {
             columns.push((name, Some(tokens.peek().is_some_and(|kind| kind.is_keyword("timestamp")))));
         }
         let mut depth = 0_usize;
@@ -120,7 +122,9 @@ fn parse_value(tokens: &mut TokenStream<'_>, is_latin1: bool) -> Option<Option<B
             _ => return None,
         },
         (SqlToken::Word([b'0', b'x', digits @ ..]), None) => hex(digits)?,
-        (SqlToken::Word(number), None) if consume_punctuation(tokens, b'.') => [number, b".", tokens.next()?.to_identifier()?.as_bytes()].concat(),
+        (SqlToken::Word(number), None) if consume_punctuation(tokens, b'.') => {
+            [number, b".", tokens.next()?.to_identifier()?.as_bytes()].concat()
+        }
         (SqlToken::Word(number), None) => number.to_vec(),
         _ => return None,
     };
@@ -144,7 +148,11 @@ impl DumpParser<'_> {
         let mut positions: Vec<usize> = (0..table.columns.len()).collect();
         if consume_punctuation(tokens, b'(') {
             positions.clear();
-            for name in tokens.by_ref().take_while(|word| *word != SqlToken::Punctuation(b')')).filter_map(|word| word.to_identifier()) {
+            for name in tokens
+                .by_ref()
+                .take_while(|word| *word != SqlToken::Punctuation(b')'))
+                .filter_map(|word| word.to_identifier())
+            {
                 positions.push(table.column_index(&name).unwrap_or(table.columns.len()));
                 if table.column_index(&name).is_none() {
                     table.columns.push((name, None));
@@ -152,7 +160,10 @@ impl DumpParser<'_> {
             }
         }
         if positions.is_empty() {
-            return Err(format!("the column names of {} are missing: create the dump without --no-create-info", table.name));
+            return Err(format!(
+                "the column names of {} are missing: create the dump without --no-create-info",
+                table.name
+            ));
         }
         skip_keywords(tokens, &["values", "value"]);
         let invalid_row = format!("a row of {} can't be read", table.name);
@@ -160,8 +171,9 @@ impl DumpParser<'_> {
             let mut cells: RowCells = vec![None; table.columns.len()].into();
             for (nth, position) in positions.iter().enumerate() {
                 let cell = cells.get_mut(*position).zip(parse_value(tokens, is_latin1));
-                let (cell, value) =
-                    cell.filter(|_| consume_punctuation(tokens, if nth + 1 == positions.len() { b')' } else { b',' })).ok_or(&invalid_row)?;
+                let (cell, value) = cell
+                    .filter(|_| consume_punctuation(tokens, if nth + 1 == positions.len() { b')' } else { b',' }))
+                    .ok_or(&invalid_row)?;
                 *cell = value;
             }
             table.total_rows += 1;
@@ -181,8 +193,11 @@ impl DumpParser<'_> {
                 skip_keywords(tokens, &["if", "not", "exists"]);
                 let table = self.parse_table_name(tokens).ok_or("a CREATE TABLE has no table name")?;
                 if consume_punctuation(tokens, b'(') {
-                    *table =
-                        DumpTable { name: std::mem::take(&mut table.name), columns: parse_columns(tokens), ..DumpTable::default() };
+                    *table = DumpTable {
+                        name: std::mem::take(&mut table.name),
+                        columns: parse_columns(tokens),
+                        ..DumpTable::default()
+                    };
                 }
             }
             "use" => self.database = tokens.next().and_then(|name| name.to_identifier()).unwrap_or_default(),
@@ -215,11 +230,10 @@ impl DumpParser<'_> {
             .map(|((_, name), table)| (name, table))
             .collect();
         for (name, columns) in self.schema.required_tables {
-            let table = tables.get(*name).ok_or_else(|| format!("the table {name} is missing: dump the whole database"))?;
+            let table =
+                tables.get(*name).ok_or_else(|| format!("the table {name} is missing: dump the whole database"))?;
             if let Some(missing) = columns.iter().find(|column| table.column_index(column).is_none()) {
-                return Err(format!(
-                    "unsupported version of {product}: {name} has no column {missing}"
-                ));
+                return Err(format!("unsupported version of {product}: {name} has no column {missing}"));
             }
         }
         Ok(tables)
@@ -235,8 +249,14 @@ pub(super) fn parse(
 ) -> Result<DatabaseDump, String> {
     let mut statements = StatementReader::new(reader);
     let (tables, current_database) = (BTreeMap::new(), String::new());
-    let mut parser =
-        DumpParser { schema, tables, database: current_database, is_latin1: false, has_preamble: false, sets_zone: false };
+    let mut parser = DumpParser {
+        schema,
+        tables,
+        database: current_database,
+        is_latin1: false,
+        has_preamble: false,
+        sets_zone: false,
+    };
     while let Some(statement) = statements.next_statement()? {
         parser.parse_statement(&statement).map_err(|reason| format!("line {}: {reason}", statements.line_number))?;
     }
@@ -244,7 +264,12 @@ pub(super) fn parse(
         return Err("does not end with \"Dump completed\": it was cut off".to_owned());
     }
     let timestamp_zone = if parser.has_preamble && !parser.sets_zone { zone.clone() } else { TimeZone::UTC };
-    Ok(DatabaseDump { tables: parser.select_database(database)?, zone, timestamp_zone, has_timestamps: schema.has_timestamps })
+    Ok(DatabaseDump {
+        tables: parser.select_database(database)?,
+        zone,
+        timestamp_zone,
+        has_timestamps: schema.has_timestamps,
+    })
 }
 
 impl DumpArgs {
@@ -280,8 +305,12 @@ impl DumpArgs {
 mod tests {
     use super::*;
 
-    const SCHEMA: SourceSchema =
-        SourceSchema { product: "X", required_tables: &[("t", &["a"])], filter_row: |_, _| true, has_timestamps: |_| false };
+    const SCHEMA: SourceSchema = SourceSchema {
+        product: "X",
+        required_tables: &[("t", &["a"])],
+        filter_row: |_, _| true,
+        has_timestamps: |_| false,
+    };
     const TABLE: &str =
         "CREATE TABLE `t` (`A` text DEFAULT 'x,)', b bit(1), `key` datetime, u timestamp, PRIMARY KEY (`A`(7), b));\n";
 

@@ -52,7 +52,11 @@ impl<R: BufRead> StatementReader<R> {
             while self.offset >= self.line.len() {
                 if !self.next_line()? {
                     let is_complete = statement.trim_ascii().is_empty();
-                    return if is_complete { Ok(None) } else { Err("ends in the middle of a statement: it was cut off".to_owned()) };
+                    return if is_complete {
+                        Ok(None)
+                    } else {
+                        Err("ends in the middle of a statement: it was cut off".to_owned())
+                    };
                 }
                 if quote.is_none() && self.skip_non_statement()? {
                     self.offset = self.line.len();
@@ -149,7 +153,9 @@ impl<'a> Iterator for SqlTokenizer<'a> {
         loop {
             self.consume_while(|byte| byte.is_ascii_whitespace());
             let comment_delimiters = ["/*!", "/*M!", "*/"];
-            let Some(rest) = comment_delimiters.iter().find_map(|mark| self.0.strip_prefix(mark.as_bytes())) else { break };
+            let Some(rest) = comment_delimiters.iter().find_map(|mark| self.0.strip_prefix(mark.as_bytes())) else {
+                break;
+            };
             self.0 = rest;
             self.consume_while(|byte| byte.is_ascii_digit());
         }

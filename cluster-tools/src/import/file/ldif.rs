@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::json;
-use woad_admin_api::import::{ImportedGroup, ImportedUser, ImportRecordKind};
+use woad_admin_api::import::{ImportRecordKind, ImportedGroup, ImportedUser};
 use woad_admin_api::user::SshKey;
 
 use super::super::ImportPlan;
@@ -150,7 +150,12 @@ fn normalise_dn(dn: &str) -> String {
 }
 
 /// Adds a group with its members, including the members of nested groups.
-fn add_group(plan: &mut ImportPlan, (position, name): RowRef<'_>, entry: &LdifEntry, entries_by_name: &BTreeMap<String, &LdifEntry>) {
+fn add_group(
+    plan: &mut ImportPlan,
+    (position, name): RowRef<'_>,
+    entry: &LdifEntry,
+    entries_by_name: &BTreeMap<String, &LdifEntry>,
+) {
     let key = format!("group:name:{}", name.to_lowercase());
     let group = ImportedGroup {
         name: name.to_owned(),
@@ -168,7 +173,9 @@ fn add_group(plan: &mut ImportPlan, (position, name): RowRef<'_>, entry: &LdifEn
         {
             let row_ref = (position, &*format!("{name}: {member}"));
             match entries_by_name.get(&normalise_dn(member)) {
-                Some(member_entry) if member_entry.is_user() => plan.add_membership(row_ref, &member_entry.user_key(), &key),
+                Some(member_entry) if member_entry.is_user() => {
+                    plan.add_membership(row_ref, &member_entry.user_key(), &key)
+                }
                 Some(member_entry) => pending.extend(visited.insert(member_entry.line).then_some(member_entry)),
                 None => plan.reject(row_ref, "this member is not in the file"),
             }
@@ -193,7 +200,9 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) {
                 plan.reject((&position, dn), "it has neither uid nor sAMAccountName");
             }
             None if entry.is_user() => add_user(plan, (&position, entry.user_name()), entry),
-            None if entry.has_object_class(&GROUP_CLASSES) => add_group(plan, (&position, entry.first_value(&["cn"])), entry, &entries_by_name),
+            None if entry.has_object_class(&GROUP_CLASSES) => {
+                add_group(plan, (&position, entry.first_value(&["cn"])), entry, &entries_by_name)
+            }
             None => skipped += 1,
         }
     }

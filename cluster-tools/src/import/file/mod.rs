@@ -69,8 +69,11 @@ pub(crate) fn build_plan(args: &ImportFileArgs) -> Result<ImportPlan, CliError> 
     let file_error = |source| CliError::File { path: args.file.clone(), source };
     let bytes = Zeroizing::new(input::read_bytes(&args.file, MAX_FILE_BYTES)?);
     let is_workbook = workbook::is_workbook(&bytes);
-    let text =
-        if is_workbook { workbook::convert_to_csv(&bytes, args.sheet.as_deref()) } else { decode_text(&bytes, args.encoding) };
+    let text = if is_workbook {
+        workbook::convert_to_csv(&bytes, args.sheet.as_deref())
+    } else {
+        decode_text(&bytes, args.encoding)
+    };
     let (text, mut plan) = (text.map_err(file_error)?, ImportPlan::default());
     if !is_workbook && ldif::is_ldif(&text) {
         ldif::add_to_plan(&mut plan, &text);

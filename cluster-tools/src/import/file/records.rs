@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
-use woad_admin_api::import::{ImportedGroup, ImportedUser, EXISTING_PREFIX, ImportRecordKind};
+use woad_admin_api::import::{EXISTING_PREFIX, ImportRecordKind, ImportedGroup, ImportedUser};
 use woad_admin_api::user::UserFields;
 
 use super::super::ImportPlan;
@@ -31,7 +31,10 @@ impl RecordKeys {
     }
 
     fn resolve(&self, kind: RecordKind, name: &str) -> String {
-        self.0.get(&(kind, normalise_name(name))).cloned().unwrap_or_else(|| format!("{EXISTING_PREFIX}{}", normalise_name(name)))
+        self.0
+            .get(&(kind, normalise_name(name)))
+            .cloned()
+            .unwrap_or_else(|| format!("{EXISTING_PREFIX}{}", normalise_name(name)))
     }
 }
 
@@ -92,10 +95,16 @@ fn take_text(record: &mut Map<String, Value>, name: &str) -> String {
     record.shift_remove(name).as_ref().and_then(Value::as_str).unwrap_or_default().to_owned()
 }
 
-fn add_record(plan: &mut ImportPlan, keys: &RecordKeys, line: &RecordLine, order: Option<DateOrder>) -> Result<(), (String, String)> {
+fn add_record(
+    plan: &mut ImportPlan,
+    keys: &RecordKeys,
+    line: &RecordLine,
+    order: Option<DateOrder>,
+) -> Result<(), (String, String)> {
     let (location, mut record) = (format!("line {}", line.number), line.record());
-    let own_key =
-        |name: &str| keys.resolve(line.kind, Some(line.string_field("id")).filter(|id| !id.is_empty()).as_deref().unwrap_or(name));
+    let own_key = |name: &str| {
+        keys.resolve(line.kind, Some(line.string_field("id")).filter(|id| !id.is_empty()).as_deref().unwrap_or(name))
+    };
     if line.kind == RecordKind::User {
         let name = line.string_field("user_name");
         return add_user(plan, (&location, &name), &own_key(&name), record, order).map_err(|reason| (name, reason));
@@ -104,20 +113,32 @@ fn add_record(plan: &mut ImportPlan, keys: &RecordKeys, line: &RecordLine, order
         let name = take_text(&mut record, "full_name");
         let (parent_path, leaf) = name.rsplit_once('/').unwrap_or(("", &name));
         let parent = (!parent_path.is_empty()).then(|| keys.resolve(RecordKind::Group, parent_path));
-        let group =
-            ImportedGroup { parent, name: leaf.to_owned(), ..parse_typed(record.into()).map_err(|reason| (name.clone(), reason))? };
-        plan.add_at_depth(normalise_name(&name).matches('/').count(), (&location, &name), own_key(&name), ImportRecordKind::Group(group));
+        let group = ImportedGroup {
+            parent,
+            name: leaf.to_owned(),
+            ..parse_typed(record.into()).map_err(|reason| (name.clone(), reason))?
+        };
+        plan.add_at_depth(
+            normalise_name(&name).matches('/').count(),
+            (&location, &name),
+            own_key(&name),
+            ImportRecordKind::Group(group),
+        );
         return Ok(());
     }
     let (user, group) = (take_text(&mut record, "user"), take_text(&mut record, "group"));
     let label = format!("{user}: {group}");
     let mut take_time = |name| take_timestamp(&mut record, name, order).map_err(|reason| (label.clone(), reason));
-    let (starts_ms, ends_ms) = if line.kind == RecordKind::Membership { (take_time("starts")?, take_time("ends")?) } else { (0, 0) };
+    let (starts_ms, ends_ms) =
+        if line.kind == RecordKind::Membership { (take_time("starts")?, take_time("ends")?) } else { (0, 0) };
     if let Some(unknown) = record.keys().next() {
         return Err((label, format!("unknown field `{unknown}`")));
     }
-    let (depth, user_key, group) =
-        (normalise_name(&group).matches('/').count(), keys.resolve(RecordKind::User, &user), keys.resolve(RecordKind::Group, &group));
+    let (depth, user_key, group) = (
+        normalise_name(&group).matches('/').count(),
+        keys.resolve(RecordKind::User, &user),
+        keys.resolve(RecordKind::Group, &group),
+    );
     if line.kind == RecordKind::Manager {
         plan.add_manager((&location, &label), &user_key, &group);
     } else {

@@ -30,7 +30,8 @@ fn read_cells(book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Result<SheetCells
         let (top, left) = range.start().unwrap_or_default();
         let position =
             |row: usize, column: usize| Some((top + u32::try_from(row).ok()?, left + u32::try_from(column).ok()?));
-        sheet_cells.extend(range.used_cells().filter_map(|(row, column, cell)| Some((position(row, column)?, cell.clone()))));
+        sheet_cells
+            .extend(range.used_cells().filter_map(|(row, column, cell)| Some((position(row, column)?, cell.clone()))));
     }
     sheet_cells.retain(|_, cell| *cell != Data::Empty);
     Ok(sheet_cells)
@@ -55,12 +56,20 @@ pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Resul
     let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(unreadable)?;
     let mut non_empty = Vec::new();
     for sheet in book.sheets_metadata().to_vec() {
-        if requested.map_or(sheet.visible == SheetVisible::Visible, |requested| requested.eq_ignore_ascii_case(&sheet.name)) {
-            non_empty.extend(Some(read_cells(&mut book, &sheet.name).map_err(unreadable)?).filter(|cells| !cells.is_empty()));
+        if requested
+            .map_or(sheet.visible == SheetVisible::Visible, |requested| requested.eq_ignore_ascii_case(&sheet.name))
+        {
+            non_empty.extend(
+                Some(read_cells(&mut book, &sheet.name).map_err(unreadable)?).filter(|cells| !cells.is_empty()),
+            );
         }
     }
-    let ambiguous =
-        || io::Error::other(format!("has the sheets {}: choose one that has content with --sheet", book.sheet_names().join(", ")));
+    let ambiguous = || {
+        io::Error::other(format!(
+            "has the sheets {}: choose one that has content with --sheet",
+            book.sheet_names().join(", ")
+        ))
+    };
     let cells = non_empty.pop().filter(|_| non_empty.is_empty()).ok_or_else(ambiguous)?;
     // A table may begin in any column.
     let left = cells.keys().map(|(_, column)| *column).min().unwrap_or_default();

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
-use woad_admin_api::import::{ImportedClient, ImportRecordKind, client_key};
+use woad_admin_api::import::{ImportRecordKind, ImportedClient, client_key};
 
-use super::super::dump::{RowIndex, DumpRow};
-use super::super::plan::{encode_base64, prune_empty, non_empty_secret};
+use super::super::dump::{DumpRow, RowIndex};
+use super::super::plan::{encode_base64, non_empty_secret, prune_empty};
 use super::super::{ImportPlan, RowVerdict};
 use super::{IndigoDatabase, sha256_base64, user_key};
 
@@ -49,7 +49,8 @@ fn map_fields(row: DumpRow<'_>, lists: &ClientLists<'_>) -> Result<Value, &'stat
     let sector = || [row.text("sector_identifier_uri")].iter().chain(&redirects).find_map(|uri| sector_host(uri));
     let sector = (row.text("subject_type") == "PAIRWISE")
         .then(|| sector().ok_or("it uses pairwise subjects, but has no host to use as the sector"));
-    let seconds = |column| row.number(column).filter(|seconds| *seconds != 0).map(|seconds| seconds.min(MAX_LIFETIME_SECONDS));
+    let seconds =
+        |column| row.number(column).filter(|seconds| *seconds != 0).map(|seconds| seconds.min(MAX_LIFETIME_SECONDS));
     let alg = |column| Some(row.text(column)).filter(|alg| *alg != "none");
     let mut responses = lists.responses.column_values(id, "response_type");
     responses.retain(|response_type| ["code", "token", "id_token"].contains(response_type));
@@ -77,14 +78,25 @@ fn map_fields(row: DumpRow<'_>, lists: &ClientLists<'_>) -> Result<Value, &'stat
 
 /// Collects the SHA-256 hashes of the registration access tokens that are still valid, by the client's row ID, newest
 /// first.
-fn collect_registration_tokens<'a>(plan: &mut ImportPlan, database: &IndigoDatabase<'a>) -> BTreeMap<&'a str, Vec<String>> {
+fn collect_registration_tokens<'a>(
+    plan: &mut ImportPlan,
+    database: &IndigoDatabase<'a>,
+) -> BTreeMap<&'a str, Vec<String>> {
     let hex_to_base64 = |text: &str| {
-        data_encoding::HEXLOWER_PERMISSIVE.decode(text.as_bytes()).ok().filter(|bytes| bytes.len() == 32).map(encode_base64)
+        data_encoding::HEXLOWER_PERMISSIVE
+            .decode(text.as_bytes())
+            .ok()
+            .filter(|bytes| bytes.len() == 32)
+            .map(encode_base64)
     };
     let revoked: BTreeSet<String> =
         database.dump.rows("iam_revoked_at").filter_map(|row| hex_to_base64(row.text("hash_value"))).collect();
     let registration_scopes = database.dump.index_by("token_scope", "owner_id");
-    let mut rows: Vec<_> = database.dump.rows("access_token").filter(|row| registration_scopes.find_first(row.text("id")).is_some()).collect();
+    let mut rows: Vec<_> = database
+        .dump
+        .rows("access_token")
+        .filter(|row| registration_scopes.find_first(row.text("id")).is_some())
+        .collect();
     plan.skip_rows(
         "access_token",
         database.dump.count_rows("access_token").saturating_sub(rows.len()),
@@ -103,14 +115,23 @@ fn collect_registration_tokens<'a>(plan: &mut ImportPlan, database: &IndigoDatab
 }
 
 /// Returns the IDs of the clients that are pre-approved for all users, for all of the client's scopes.
-fn find_preapproved_clients<'a>(plan: &mut ImportPlan, database: &IndigoDatabase<'a>, lists: &ClientLists<'_>) -> BTreeSet<&'a str> {
-    let (scopes, clients) =
-        (database.dump.index_by("whitelisted_site_scope", "owner_id"), database.dump.index_by("client_details", "client_id"));
+fn find_preapproved_clients<'a>(
+    plan: &mut ImportPlan,
+    database: &IndigoDatabase<'a>,
+    lists: &ClientLists<'_>,
+) -> BTreeSet<&'a str> {
+    let (scopes, clients) = (
+        database.dump.index_by("whitelisted_site_scope", "owner_id"),
+        database.dump.index_by("client_details", "client_id"),
+    );
     let mut collected = BTreeSet::new();
     for row in database.dump.rows("whitelisted_site") {
-        let (row_ref, approved) = ((&*row.location("id"), row.text("client_id")), scopes.column_values(row.text("id"), "scope"));
+        let (row_ref, approved) =
+            ((&*row.location("id"), row.text("client_id")), scopes.column_values(row.text("id"), "scope"));
         match clients.find_first(row_ref.1).map(|client| lists.scopes.column_values(client.text("id"), "scope")) {
-            Some(client_scopes) if client_scopes.iter().all(|scope| approved.contains(scope)) => drop(collected.insert(row_ref.1)),
+            Some(client_scopes) if client_scopes.iter().all(|scope| approved.contains(scope)) => {
+                collected.insert(row_ref.1);
+            }
             Some(_) => {
                 plan.reject(
                     row_ref,
@@ -126,15 +147,21 @@ fn find_preapproved_clients<'a>(plan: &mut ImportPlan, database: &IndigoDatabase
 
 fn add_owners(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
     for row in database.dump.rows("iam_account_client") {
-        let Some((account, client)) =
-            database.accounts.find_first(row.text("account_id")).zip(database.clients.find_first(row.text("client_id")))
+        let Some((account, client)) = database
+            .accounts
+            .find_first(row.text("account_id"))
+            .zip(database.clients.find_first(row.text("client_id")))
         else {
             plan.reject((&row.location("id"), ""), "its account or its client is not in the dump");
             continue;
         };
         let (user, client) = (user_key(account), client.text("client_id").to_owned());
         let label = format!("{}: {client}", account.text("username"));
-        plan.add_record((&row.location("id"), &label), format!("owner:{user}:{client}"), ImportRecordKind::Owner { person: user, client });
+        plan.add_record(
+            (&row.location("id"), &label),
+            format!("owner:{user}:{client}"),
+            ImportRecordKind::Owner { person: user, client },
+        );
     }
 }
 
@@ -153,7 +180,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) 
         .dump
         .rows("schema_version")
         .any(|row| row.text("script").contains("HashClientSecret") && row.is_true("success"));
-    let (mut tokens, approved) = (collect_registration_tokens(plan, database), find_preapproved_clients(plan, database, &lists));
+    let (mut tokens, approved) =
+        (collect_registration_tokens(plan, database), find_preapproved_clients(plan, database, &lists));
     let (last_used, federated) = (
         database.dump.index_by("client_last_used", "client_details_id"),
         database.dump.index_by("client_relying_party", "client_details_id"),

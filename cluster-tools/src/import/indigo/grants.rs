@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use woad_admin_api::import::{ImportedGrant, MAX_REFRESH_TOKENS, ImportRecordKind};
+use woad_admin_api::import::{ImportRecordKind, ImportedGrant, MAX_REFRESH_TOKENS};
 
-use super::super::dump::{RowIndex, DumpRow};
+use super::super::dump::{DumpRow, RowIndex};
 use super::super::{ImportPlan, RowVerdict};
 use super::{IndigoDatabase, sha256_base64, user_key};
 
@@ -36,10 +36,19 @@ fn find_account<'a>(keys: &AccountsByName<'a>, name: &str, at_ms: u64) -> Result
 
 impl<'a> AuthenticationHolders<'a> {
     fn user_name(&self, token: DumpRow<'_>) -> Option<&'a str> {
-        Some(self.users.find_first(self.rows.find_first(token.text("auth_holder_id"))?.text("user_auth_id"))?.text("name"))
+        Some(
+            self.users
+                .find_first(self.rows.find_first(token.text("auth_holder_id"))?.text("user_auth_id"))?
+                .text("name"),
+        )
     }
 
-    fn build_grant(&self, database: &IndigoDatabase<'_>, keys: &AccountsByName<'_>, token: DumpRow<'_>) -> Result<ImportedGrant, &'static str> {
+    fn build_grant(
+        &self,
+        database: &IndigoDatabase<'_>,
+        keys: &AccountsByName<'_>,
+        token: DumpRow<'_>,
+    ) -> Result<ImportedGrant, &'static str> {
         let (text, holder) = (token.text("token_value"), token.text("auth_holder_id"));
         if !(text.starts_with("eyJ") && text.ends_with('.')) {
             return Err("it is not an unsigned JWT, as the refresh tokens of the supported versions are");
@@ -47,7 +56,8 @@ impl<'a> AuthenticationHolders<'a> {
         let client = database.clients.find_first(token.text("client_id")).ok_or("its client is not in the dump")?;
         let name = self.user_name(token).ok_or("it has no user: its client must request a new token")?;
         let values_of = |source: &RowIndex<'a>, column, keys: &[&str]| {
-            source.find_all(holder)
+            source
+                .find_all(holder)
                 .iter()
                 .filter(|row| keys.contains(&row.text(column)))
                 .map(|row| row.text("val"))
@@ -57,7 +67,8 @@ impl<'a> AuthenticationHolders<'a> {
         let lifetime_ms = client.number("refresh_token_validity_seconds").unwrap_or_default().saturating_mul(1000);
         let by_expiry = (expires_ms != 0 && lifetime_ms != 0).then(|| expires_ms.saturating_sub(lifetime_ms).max(1));
         // Prefer the recorded sign-in time, because the client's token lifetime may have changed since.
-        let auth_time = values_of(&self.extensions, "extension", &["AUTH_TIMESTAMP"]).first().and_then(|ms| ms.parse().ok());
+        let auth_time =
+            values_of(&self.extensions, "extension", &["AUTH_TIMESTAMP"]).first().and_then(|ms| ms.parse().ok());
         let issued_ms = auth_time.or(by_expiry).unwrap_or_default();
         let account = find_account(keys, name, issued_ms)?;
         let mut audience = values_of(&self.extensions, "extension", &["aud"]);
@@ -70,7 +81,12 @@ impl<'a> AuthenticationHolders<'a> {
             scope: self.scopes.column_values(holder, "scope").join(" "),
             expires_ms,
             digest: sha256_base64(text),
-            audience: audience.first().into_iter().flat_map(|source| source.split_whitespace()).map(str::to_owned).collect(),
+            audience: audience
+                .first()
+                .into_iter()
+                .flat_map(|source| source.split_whitespace())
+                .map(str::to_owned)
+                .collect(),
             issued_ms: if issued_ms == 0 { account.timestamp_ms("creationtime") } else { issued_ms },
             exchanged: values_of(&self.parameters, "param", &["grant_type"]).contains(&TOKEN_EXCHANGE_GRANT),
         })
@@ -86,14 +102,17 @@ fn add_refresh_tokens(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, keys
         parameters: by_holder("authentication_holder_request_parameter"),
         extensions: by_holder("authentication_holder_extension"),
     };
-    let (expired, mut unexpired): (Vec<_>, Vec<_>) =
-        database.dump.rows("refresh_token").partition(|row| (1..=database.now_ms).contains(&row.timestamp_ms("expiration")));
+    let (expired, mut unexpired): (Vec<_>, Vec<_>) = database
+        .dump
+        .rows("refresh_token")
+        .partition(|row| (1..=database.now_ms).contains(&row.timestamp_ms("expiration")));
     plan.skip_rows("refresh_token", expired.len(), "these have expired");
     unexpired.sort_by_key(|row| std::cmp::Reverse(row.number("id")));
     let (mut counts, mut without_expiry) = (BTreeMap::<String, usize>::new(), 0);
     for row in unexpired {
         let client = database.clients.find_first(row.text("client_id")).map_or("", |client| client.text("client_id"));
-        let (location, label) = (row.location("id"), format!("{}: {client}", holders.user_name(row).unwrap_or("nobody")));
+        let (location, label) =
+            (row.location("id"), format!("{}: {client}", holders.user_name(row).unwrap_or("nobody")));
         let mut is_within = |name: String, limit: usize| {
             let count = counts.entry(name).or_default();
             *count += 1;
@@ -106,36 +125,56 @@ fn add_refresh_tokens(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, keys
                         && is_within(grant.person.clone(), MAX_REFRESH_TOKENS.1)) =>
             {
                 without_expiry += usize::from(grant.expires_ms == 0);
-                plan.add_record((&location, &label), format!("refresh-token:{}", grant.digest), ImportRecordKind::RefreshToken(grant));
+                plan.add_record(
+                    (&location, &label),
+                    format!("refresh-token:{}", grant.digest),
+                    ImportRecordKind::RefreshToken(grant),
+                );
             }
             Ok(_) => plan.reject(
                 (&location, &label),
-                format!("only a user's newest {} refresh tokens per client, and {} in total, are kept", MAX_REFRESH_TOKENS.0, MAX_REFRESH_TOKENS.1),
+                format!(
+                    "only a user's newest {} refresh tokens per client, and {} in total, are kept",
+                    MAX_REFRESH_TOKENS.0, MAX_REFRESH_TOKENS.1
+                ),
             ),
             Err(reason) => plan.reject((&location, &label), reason),
         }
     }
     if without_expiry != 0 {
-        plan.report_row(RowVerdict::Altered, ("refresh_token", &format!("{without_expiry} without an expiry")), "they expire in 400 days");
+        plan.report_row(
+            RowVerdict::Altered,
+            ("refresh_token", &format!("{without_expiry} without an expiry")),
+            "they expire in 400 days",
+        );
     }
 }
 
 fn add_consents(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, keys: &AccountsByName<'_>) {
     let scopes = database.dump.index_by("approved_site_scope", "owner_id");
-    let (expired, unexpired): (Vec<_>, Vec<_>) =
-        database.dump.rows("approved_site").partition(|row| (1..=database.now_ms).contains(&row.timestamp_ms("timeout_date")));
+    let (expired, unexpired): (Vec<_>, Vec<_>) = database
+        .dump
+        .rows("approved_site")
+        .partition(|row| (1..=database.now_ms).contains(&row.timestamp_ms("timeout_date")));
     plan.skip_rows("approved_site", expired.len(), "these have expired");
     for row in unexpired {
         let (location, label) = (row.location("id"), format!("{}: {}", row.text("user_id"), row.text("client_id")));
         match find_account(keys, row.text("user_id"), row.timestamp_ms("creation_date")) {
             Ok(account) => {
                 let (user, client) = (user_key(account), row.text("client_id").to_owned());
-                let (scope, expires_ms) = (scopes.column_values(row.text("id"), "scope").join(" "), row.timestamp_ms("timeout_date"));
+                let (scope, expires_ms) =
+                    (scopes.column_values(row.text("id"), "scope").join(" "), row.timestamp_ms("timeout_date"));
                 let key = format!("approval:{user}:{client}:{}", row.text("id"));
                 plan.add_record(
                     (&location, &label),
                     key,
-                    ImportRecordKind::Approval(ImportedGrant { person: user, client, scope, expires_ms, ..ImportedGrant::default() }),
+                    ImportRecordKind::Approval(ImportedGrant {
+                        person: user,
+                        client,
+                        scope,
+                        expires_ms,
+                        ..ImportedGrant::default()
+                    }),
                 );
             }
             Err(reason) => plan.reject((&location, &label), reason),

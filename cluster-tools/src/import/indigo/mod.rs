@@ -2,15 +2,15 @@
 
 mod clients;
 mod grants;
-mod users;
 mod realm;
 mod secrets;
+mod users;
 
 use std::path::PathBuf;
 
 use clap::Args;
 
-use super::dump::{RowCells, DatabaseDump, DumpArgs, RowIndex, DumpRow, SourceSchema, DumpTable};
+use super::dump::{DatabaseDump, DumpArgs, DumpRow, DumpTable, RowCells, RowIndex, SourceSchema};
 use super::plan::encode_base64;
 use super::{ImportPlan, RowVerdict};
 use crate::error::CliError;
@@ -74,7 +74,8 @@ fn is_listed(names: &str, name: &str) -> bool {
 
 /// Keeps only what is needed of the large tables, because an installation has millions of access tokens.
 fn filter_row(table: &DumpTable, cells: &mut RowCells) -> bool {
-    let text = |column: &str| table.column_index(column).and_then(|index| cells.get(index)?.as_deref()).unwrap_or_default();
+    let text =
+        |column: &str| table.column_index(column).and_then(|index| cells.get(index)?.as_deref()).unwrap_or_default();
     match table.name() {
         "token_scope" => text("scope") == clients::REGISTRATION_SCOPE,
         "authentication_holder_request_parameter" => grants::PARAMETERS.contains(&text("param")),
@@ -102,7 +103,7 @@ const SCHEMA: SourceSchema = SourceSchema {
         ("client_details", &["id", "client_id", "client_secret", "token_endpoint_auth_method"]),
         ("iam_scope_policy", &["id", "rule"]),
     ],
-    filter_row: sieve,
+    filter_row,
     has_timestamps: |table| !table.starts_with("iam_") || table.ends_with("_request"),
 };
 
@@ -142,7 +143,9 @@ pub(crate) fn build_plan(args: &ImportIndigoArgs, now_ms: u64) -> Result<ImportP
     users::add_to_plan(&mut plan, &database, &seeds);
     clients::add_to_plan(&mut plan, &database);
     grants::add_to_plan(&mut plan, &database);
-    for (name, table) in dump.tables.iter().filter(|(name, table)| table.total_rows != 0 && !is_listed(IMPORTED_TABLES, name)) {
+    for (name, table) in
+        dump.tables.iter().filter(|(name, table)| table.total_rows != 0 && !is_listed(IMPORTED_TABLES, name))
+    {
         match SKIPPED_TABLES.iter().find(|(_, names)| is_listed(names, name)) {
             Some((reason, _)) => plan.skip_rows(name, table.total_rows, reason),
             None => plan.report_row(

@@ -1,13 +1,13 @@
 //! Imports scopes, the acceptable use policy (AUP), groups and policies.
 
 use serde_json::{Value, json};
-use woad_admin_api::exchange::{ExchangePolicy, ExchangeScopeRule};
-use woad_admin_api::import::{ImportedGroup, ImportRecordKind};
-use woad_admin_api::scope_policy::ScopePolicyRequest;
 use woad_admin_api::aup::SetAupRequest;
+use woad_admin_api::exchange::{ExchangePolicy, ExchangeScopeRule};
+use woad_admin_api::import::{ImportRecordKind, ImportedGroup};
 use woad_admin_api::scope::RealmScope;
+use woad_admin_api::scope_policy::ScopePolicyRequest;
 
-use super::super::dump::{RowIndex, DumpRow};
+use super::super::dump::{DumpRow, RowIndex};
 use super::super::plan::parse_typed;
 use super::super::{ImportPlan, RowVerdict};
 use super::{IndigoDatabase, group_key, user_key};
@@ -31,7 +31,8 @@ pub(super) fn map_attributes(index: &RowIndex<'_>, owner: &str) -> Value {
 /// column, and the two must agree.
 fn check_time_zone(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
     let migration = database.dump.rows("schema_version").find(|row| row.text("version") == "3");
-    let default_admin = database.dump.rows("iam_account").find(|row| row.text("uuid") == super::users::DEFAULT_ADMIN_ID);
+    let default_admin =
+        database.dump.rows("iam_account").find(|row| row.text("uuid") == super::users::DEFAULT_ADMIN_ID);
     let Some((migration, default_admin)) = migration.zip(default_admin) else { return };
     let gap_ms = migration.timestamp_ms("installed_on").abs_diff(default_admin.timestamp_ms("creationtime"));
     if (MAX_SETUP_GAP_MS..=15 * 3_600_000).contains(&gap_ms) {
@@ -60,11 +61,17 @@ fn add_groups(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
                 let before = group.labels.len();
                 group.labels.dedup_by_key(|label| (label.0.prefix.clone(), label.0.name.clone()));
                 if group.labels.len() != before {
-                    plan.report_row(RowVerdict::Altered, (&location, name), "only the first of two labels with the same name is imported");
+                    plan.report_row(
+                        RowVerdict::Altered,
+                        (&location, name),
+                        "only the first of two labels with the same name is imported",
+                    );
                 }
-                let depth = std::iter::successors(parent, |ancestor| database.groups.find_first(ancestor.text("parent_group_id")))
-                    .take(64)
-                    .count();
+                let depth = std::iter::successors(parent, |ancestor| {
+                    database.groups.find_first(ancestor.text("parent_group_id"))
+                })
+                .take(64)
+                .count();
                 plan.add_at_depth(depth, (&location, name), group_key(row), ImportRecordKind::Group(group));
             }
             Err(reason) => plan.reject((&location, name), reason),
@@ -107,7 +114,8 @@ fn add_scope_policies(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
                 .filter(|id| !id.is_empty())
                 .map(|id| index.find_first(id).map_or_else(|| format!("{kind}:"), key))
         };
-        let mut policy_scopes: Vec<String> = scopes.column_values(row.text("id"), "scope").into_iter().map(str::to_owned).collect();
+        let mut policy_scopes: Vec<String> =
+            scopes.column_values(row.text("id"), "scope").into_iter().map(str::to_owned).collect();
         policy_scopes.sort();
         let policy = ScopePolicyRequest {
             attribute: None,
@@ -131,7 +139,11 @@ fn add_scope_policies(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
         );
     }
     if !permits_all {
-        plan.add_record(("iam_scope_policy", "no policy permits everything"), "no-permit-all".to_owned(), ImportRecordKind::NoPermitAll);
+        plan.add_record(
+            ("iam_scope_policy", "no policy permits everything"),
+            "no-permit-all".to_owned(),
+            ImportRecordKind::NoPermitAll,
+        );
     }
 }
 
@@ -164,7 +176,11 @@ fn add_exchange_policies(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) {
             // A policy that denies applies to all scopes.
             scopes: scopes.find_all(row.text("id")).iter().filter(|_| row.text("rule") == "PERMIT").map(rule).collect(),
         };
-        plan.add_record((&location, &label), format!("exchange-policy:{}", json!(policy)), ImportRecordKind::ExchangePolicy(policy));
+        plan.add_record(
+            (&location, &label),
+            format!("exchange-policy:{}", json!(policy)),
+            ImportRecordKind::ExchangePolicy(policy),
+        );
     }
 }
 
@@ -178,7 +194,11 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>) 
             default: row.is_true("default_scope"),
             path: false,
         };
-        plan.add_record((&row.location("id"), row.text("scope")), format!("scope:{}", scope.scope), ImportRecordKind::Scope(scope));
+        plan.add_record(
+            (&row.location("id"), row.text("scope")),
+            format!("scope:{}", scope.scope),
+            ImportRecordKind::Scope(scope),
+        );
     }
     add_aup(plan, database);
     add_groups(plan, database);

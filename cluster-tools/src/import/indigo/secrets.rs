@@ -39,7 +39,11 @@ const SEED_OVERHEAD_BYTES: usize = 16 + 12 + 16;
 const MAX_FAILED_DECRYPTIONS: usize = 20;
 
 /// Adds each key of the keystore.
-pub(super) fn add_signing_keys(plan: &mut ImportPlan, keystore: Option<&Path>, active_kid: &str) -> Result<(), CliError> {
+pub(super) fn add_signing_keys(
+    plan: &mut ImportPlan,
+    keystore: Option<&Path>,
+    active_kid: &str,
+) -> Result<(), CliError> {
     let Some(path) = keystore else {
         plan.report_row(
             RowVerdict::LeftBehind,
@@ -71,7 +75,11 @@ pub(super) fn add_signing_keys(plan: &mut ImportPlan, keystore: Option<&Path>, a
             plan.source_signing_alg = Some(if text(key, "kty") == "EC" { "ES256" } else { "RS256" });
         }
         let keystore = Secret(json!({ "keys": [key] }).to_string().into());
-        plan.add_record(("keystore", &kid), format!("key:{public}"), ImportRecordKind::Key { keystore, signs: kid == active_kid });
+        plan.add_record(
+            ("keystore", &kid),
+            format!("key:{public}"),
+            ImportRecordKind::Key { keystore, signs: kid == active_kid },
+        );
     }
     Ok(())
 }
@@ -98,8 +106,9 @@ pub(super) fn decrypt_totp_seeds<'a>(
     password_file: Option<&Path>,
 ) -> Result<BTreeMap<&'a str, Option<Secret>>, CliError> {
     // A malformed seed fails with any password, so it must not count against this one.
-    let is_sealed =
-        |row: &DumpRow<'_>| BASE64_STANDARD.decode(row.text("secret")).is_ok_and(|bytes| bytes.len() > SEED_OVERHEAD_BYTES);
+    let is_sealed = |row: &DumpRow<'_>| {
+        BASE64_STANDARD.decode(row.text("secret")).is_ok_and(|bytes| bytes.len() > SEED_OVERHEAD_BYTES)
+    };
     let (sealed, malformed): (Vec<_>, Vec<_>) =
         dump.rows("iam_totp_mfa").filter(|row| row.is_true("active")).partition(is_sealed);
     let mut seeds: BTreeMap<_, _> = malformed.iter().map(|row| (row.text("account_id"), None)).collect();

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use woad_admin_api::Secret;
-use woad_admin_api::import::{ImportedRegistration, ImportedUser, ImportRecordKind};
+use woad_admin_api::import::{ImportRecordKind, ImportedRegistration, ImportedUser};
 use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, SshKey};
 
-use super::super::dump::{RowIndex, DumpRow};
+use super::super::dump::{DumpRow, RowIndex};
 use super::super::plan::{RowRef, non_empty_secret, parse_typed};
 use super::super::{ImportPlan, RowVerdict};
 use super::realm::{map_attributes, map_labels};
@@ -85,7 +85,11 @@ fn map_linked_account(row: DumpRow<'_>) -> LinkedAccount {
     }
 }
 
-fn add_registration_request(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, (account, info, request): (DumpRow<'_>, DumpRow<'_>, DumpRow<'_>)) {
+fn add_registration_request(
+    plan: &mut ImportPlan,
+    database: &IndigoDatabase<'_>,
+    (account, info, request): (DumpRow<'_>, DumpRow<'_>, DumpRow<'_>),
+) {
     let row_ref = (&*request.location("id"), account.text("username"));
     if request.text("status") == "NEW" {
         return plan.reject(row_ref, "the applicant has not confirmed their email address, and must register again");
@@ -100,13 +104,22 @@ fn add_registration_request(plan: &mut ImportPlan, database: &IndigoDatabase<'_>
     });
     match parse_typed::<ImportedRegistration>(registration) {
         Ok(registration) => {
-            plan.add_record(row_ref, format!("application:{}", request.text("uuid")), ImportRecordKind::Application(Box::new(registration)));
+            plan.add_record(
+                row_ref,
+                format!("application:{}", request.text("uuid")),
+                ImportRecordKind::Application(Box::new(registration)),
+            );
         }
         Err(reason) => plan.reject(row_ref, reason),
     }
 }
 
-fn add_accounts(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, tables: &AccountTables<'_>, seeds: &BTreeMap<&str, Option<Secret>>) {
+fn add_accounts(
+    plan: &mut ImportPlan,
+    database: &IndigoDatabase<'_>,
+    tables: &AccountTables<'_>,
+    seeds: &BTreeMap<&str, Option<Secret>>,
+) {
     for account in database.dump.rows("iam_account") {
         let (location, id) = (account.location("id"), account.text("id"));
         let row_ref = (location.as_str(), account.text("username"));
@@ -129,9 +142,16 @@ fn add_accounts(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, tables: &A
         let extra = ImportedUser {
             created_ms: account.timestamp_ms("creationtime"),
             last_login_ms: account.timestamp_ms("last_login_time"),
-            signed_ms: tables.signatures.find_all(id).iter().map(|row| row.timestamp_ms("signature_time")).max().unwrap_or_default(),
+            signed_ms: tables
+                .signatures
+                .find_all(id)
+                .iter()
+                .map(|row| row.timestamp_ms("signature_time"))
+                .max()
+                .unwrap_or_default(),
             password_hash: non_empty_secret(account.text("password")),
-            known_password: non_empty_secret(DEFAULT_ADMIN_PASSWORD).filter(|_| account.text("uuid") == DEFAULT_ADMIN_ID),
+            known_password: non_empty_secret(DEFAULT_ADMIN_PASSWORD)
+                .filter(|_| account.text("uuid") == DEFAULT_ADMIN_ID),
             second_factor: seeds.contains_key(id),
             totp_seed: seeds.get(id).cloned().flatten(),
             ..ImportedUser::default()
@@ -179,8 +199,12 @@ fn add_identities(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>, &AccountT
         };
         plan.add_ssh_key(row_ref, user, key);
     });
-    for_each_account_row(plan, source, "iam_oidc_id", column("issuer"), |plan, row_ref, user, row| plan.add_linked_account(row_ref, user, map_linked_account(row)));
-    for_each_account_row(plan, source, "iam_saml_id", column("idpid"), |plan, row_ref, user, row| plan.add_linked_account(row_ref, user, map_linked_account(row)));
+    for_each_account_row(plan, source, "iam_oidc_id", column("issuer"), |plan, row_ref, user, row| {
+        plan.add_linked_account(row_ref, user, map_linked_account(row))
+    });
+    for_each_account_row(plan, source, "iam_saml_id", column("idpid"), |plan, row_ref, user, row| {
+        plan.add_linked_account(row_ref, user, map_linked_account(row))
+    });
 }
 
 fn add_memberships_and_roles(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>, &AccountTables<'_>)) {
@@ -200,15 +224,23 @@ fn add_memberships_and_roles(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>
     });
     for_each_account_row(plan, source, "iam_group_request", name, |plan, row_ref, user, row| {
         if row.text("status") == "PENDING" {
-            let kind =
-                ImportRecordKind::GroupRequest { person: user.to_owned(), group: key(row), notes: row.text("notes").to_owned() };
+            let kind = ImportRecordKind::GroupRequest {
+                person: user.to_owned(),
+                group: key(row),
+                notes: row.text("notes").to_owned(),
+            };
             plan.add_record(row_ref, format!("group-request:{}", row.text("uuid")), kind);
         }
     });
     let authorities = database.dump.index_by("iam_authority", "id");
-    let authority =
-        |row: DumpRow<'_>| authorities.find_first(row.text("authority_id")).map_or("", |item| item.text("auth")).to_owned();
-    for_each_account_row(plan, source, "iam_account_authority", authority, |plan, row_ref, user, row| match authority(row).as_str() {
+    let authority = |row: DumpRow<'_>| {
+        authorities.find_first(row.text("authority_id")).map_or("", |item| item.text("auth")).to_owned()
+    };
+    for_each_account_row(plan, source, "iam_account_authority", authority, |plan, row_ref, user, row| match authority(
+        row,
+    )
+    .as_str()
+    {
         "ROLE_USER" | "ROLE_PRE_AUTHENTICATED" => {}
         "ROLE_ADMIN" => plan.add_administrator(row_ref, user),
         "ROLE_READER" => plan.add_reader(row_ref, user),
@@ -219,7 +251,11 @@ fn add_memberships_and_roles(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>
     });
 }
 
-pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, seeds: &BTreeMap<&str, Option<Secret>>) {
+pub(super) fn add_to_plan(
+    plan: &mut ImportPlan,
+    database: &IndigoDatabase<'_>,
+    seeds: &BTreeMap<&str, Option<Secret>>,
+) {
     let by_account = |table| database.dump.index_by(table, "account_id");
     let tables = AccountTables {
         infos: database.dump.index_by("iam_user_info", "id"),

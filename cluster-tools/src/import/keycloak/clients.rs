@@ -1,11 +1,11 @@
 //! Imports Keycloak's clients.
 
 use serde_json::{Value, json};
-use woad_admin_api::import::{ImportedClient, ImportRecordKind, client_key};
+use woad_admin_api::import::{ImportRecordKind, ImportedClient, client_key};
 
 use super::super::plan::prune_empty;
 use super::super::{ImportPlan, RowVerdict};
-use super::{get_bool, is_set, array_field, get_field, get_str, get_strs, unmasked_secret};
+use super::{array_field, get_bool, get_field, get_str, get_strs, is_set, unmasked_secret};
 
 /// Keycloak's built-in clients.
 pub(super) const BUILT_IN_CLIENTS: [&str; 6] =
@@ -24,7 +24,10 @@ fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &
         "client-jwt" => "private_key_jwt",
         _ => return Err("its authentication method can't be imported: create it again with woadctl client create"),
     };
-    if array_field(client, "protocolMappers").iter().any(|mapper| get_str(mapper, "protocolMapper").contains("pairwise")) {
+    if array_field(client, "protocolMappers")
+        .iter()
+        .any(|mapper| get_str(mapper, "protocolMapper").contains("pairwise"))
+    {
         return Err("its users would get different pairwise subjects in Woad");
     }
     let can_request_tokens = !is_set(client, "bearerOnly");
@@ -32,7 +35,10 @@ fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &
         ("authorization_code", get_bool(client, "standardFlowEnabled") != Some(false)),
         ("password", is_set(client, "directAccessGrantsEnabled")),
         ("client_credentials", is_set(client, "serviceAccountsEnabled") && !is_public),
-        ("urn:ietf:params:oauth:grant-type:device_code", is_set(attributes, "oauth2.device.authorization.grant.enabled")),
+        (
+            "urn:ietf:params:oauth:grant-type:device_code",
+            is_set(attributes, "oauth2.device.authorization.grant.enabled"),
+        ),
         ("refresh_token", get_bool(attributes, "use.refresh.tokens") != Some(false)),
     ];
     let absolute = |uri: &str| {
@@ -66,11 +72,13 @@ fn map_fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &
 }
 
 pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
-    let (built_in, custom): (Vec<_>, Vec<_>) =
-        array_field(realm, "clients").iter().partition(|client| BUILT_IN_CLIENTS.contains(&get_str(client, "clientId")));
+    let (built_in, custom): (Vec<_>, Vec<_>) = array_field(realm, "clients")
+        .iter()
+        .partition(|client| BUILT_IN_CLIENTS.contains(&get_str(client, "clientId")));
     plan.skip_rows("clients", built_in.len(), "Keycloak's built-in clients");
     for client in custom {
-        let (id, default_scopes) = (get_str(client, "clientId"), ["profile", "email", "address", "phone", "offline_access"]);
+        let (id, default_scopes) =
+            (get_str(client, "clientId"), ["profile", "email", "address", "phone", "offline_access"]);
         let row_ref = ("clients", id);
         if get_str(client, "protocol") == "saml" {
             plan.reject(row_ref, "it is a SAML client");
@@ -78,8 +86,10 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
         }
         let chosen = [get_strs(client, "defaultClientScopes"), get_strs(client, "optionalClientScopes")].concat();
         let chosen = if client.get("defaultClientScopes").is_some() { chosen } else { default_scopes.to_vec() };
-        let (privileged, scopes): (Vec<&str>, Vec<&str>) =
-            ["openid"].into_iter().chain(chosen).partition(|item| PRIVILEGED_SCOPE_PREFIXES.iter().any(|prefix| item.starts_with(prefix)));
+        let (privileged, scopes): (Vec<&str>, Vec<&str>) = ["openid"]
+            .into_iter()
+            .chain(chosen)
+            .partition(|item| PRIVILEGED_SCOPE_PREFIXES.iter().any(|prefix| item.starts_with(prefix)));
         let mut fields = match map_fields(client, realm, &scopes) {
             Ok(fields) => fields,
             Err(reason) => {
@@ -100,7 +110,8 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
         }
         prune_empty(&mut fields);
         let Value::Object(fields) = fields else { continue };
-        let (secret, disabled) = (unmasked_secret(get_str(client, "secret")), get_bool(client, "enabled") == Some(false));
+        let (secret, disabled) =
+            (unmasked_secret(get_str(client, "secret")), get_bool(client, "enabled") == Some(false));
         plan.add_record(
             row_ref,
             client_key(id),

@@ -26,7 +26,11 @@ fn read_json(path: &Path) -> Result<Value, CliError> {
     let file = BufReader::new(woad_text_file::Utf8Reader::new(File::open(path).map_err(file_error)?));
     // The parser's error would quote the file's content.
     let parse_error = |error: serde_json::Error| {
-        file_error(std::io::Error::other(format!("is not valid JSON (line {}, column {})", error.line(), error.column())))
+        file_error(std::io::Error::other(format!(
+            "is not valid JSON (line {}, column {})",
+            error.line(),
+            error.column()
+        )))
     };
     serde_json::from_reader(file).map_err(parse_error)
 }
@@ -41,7 +45,8 @@ fn select_realm(mut items: Vec<Value>, requested: Option<&str>) -> Result<Value,
     let names = items.iter().map(|realm| get_str(realm, "realm")).collect::<Vec<_>>().join(", ");
     let is_only = items.len() == 1;
     items.retain(|realm| {
-        requested.map_or(is_only || get_str(realm, "realm") != "master", |requested| get_str(realm, "realm") == requested)
+        requested
+            .map_or(is_only || get_str(realm, "realm") != "master", |requested| get_str(realm, "realm") == requested)
     });
     match items.pop().filter(|_| items.is_empty()) {
         Some(realm) => Ok(realm),
@@ -89,12 +94,16 @@ pub(super) fn load(args: &ImportKeycloakArgs) -> Result<RealmExport, CliError> {
             |file: &Path| file_name(file).strip_prefix(&format!("{id}-{kind}-"))?.strip_suffix(".json")?.parse().ok();
         files.iter().filter_map(|file| Some((number(file)?, file))).collect()
     };
-    let (user_files, mut users) = (numbered("users"), vec![(format!("{id}-realm.json"), take_array(&mut realm, "users"))]);
+    let (user_files, mut users) =
+        (numbered("users"), vec![(format!("{id}-realm.json"), take_array(&mut realm, "users"))]);
     for file in user_files.values() {
         users.push((file_name(file), take_array(&mut read_json(file)?, "users")));
     }
-    let has_users = users.iter().flat_map(|(_, items)| items).any(|user| get_str(user, "serviceAccountClientId").is_empty());
-    let missing = (0..user_files.len()).find(|number| !user_files.contains_key(number)).or((!has_users).then_some(user_files.len()));
+    let has_users =
+        users.iter().flat_map(|(_, items)| items).any(|user| get_str(user, "serviceAccountClientId").is_empty());
+    let missing = (0..user_files.len())
+        .find(|number| !user_files.contains_key(number))
+        .or((!has_users).then_some(user_files.len()));
     if let Some(number) = missing.filter(|_| !args.incomplete) {
         return Err(CliError::Aborted(format!(
             "users are missing: {id}-users-{number}.json does not exist. Nothing was written; pass \

@@ -9,7 +9,7 @@ use woad_settings::identity_source::{ISSUER, PRESETS};
 
 use super::super::plan::{RowRef, non_empty_secret};
 use super::super::{ImportPlan, RowVerdict};
-use super::{list_components, get_bool, is_set, array_field, get_field, get_str, unmasked_secret};
+use super::{array_field, get_bool, get_field, get_str, is_set, list_components, unmasked_secret};
 
 /// Maximum length of an identity source ID, in characters.
 const MAX_ID_CHARS: usize = 32;
@@ -58,7 +58,7 @@ fn add_provider(plan: &mut ImportPlan, provider: &Value) -> Option<String> {
                 row_ref,
                 format!(
                     "providers of type {other} are not imported: create one of a supported type with woadctl \
-                     idm create"
+                     source create"
                 ),
             );
             return None;
@@ -77,8 +77,8 @@ fn add_provider(plan: &mut ImportPlan, provider: &Value) -> Option<String> {
         .collect();
     let require = if domains.is_empty() { String::new() } else { format!("matches(hd, \"{}\")", domains.join("|")) };
     // Any other Keycloak configuration that decides who gets an account cannot be reproduced.
-    let has_default_flow =
-        !is_set(provider, "linkOnly") && ["", "first broker login"].contains(&get_str(provider, "firstBrokerLoginFlowAlias"));
+    let has_default_flow = !is_set(provider, "linkOnly")
+        && ["", "first broker login"].contains(&get_str(provider, "firstBrokerLoginFlowAlias"));
     let values = [
         ("name", get_str(provider, "displayName")),
         ("enabled", format_bool(get_bool(provider, "enabled") != Some(false))),
@@ -92,7 +92,11 @@ fn add_provider(plan: &mut ImportPlan, provider: &Value) -> Option<String> {
         ("newcomers", if has_default_flow && !is_set(config, "filteredByClaim") { "create" } else { "refuse" }),
     ];
     let id = add_source(plan, row_ref, preset, &values);
-    plan.report_row(RowVerdict::Altered, row_ref, format!("its redirect URI in Woad is /login/with/{id}/back: register it with the provider"));
+    plan.report_row(
+        RowVerdict::Altered,
+        row_ref,
+        format!("its redirect URI in Woad is /login/with/{id}/back: register it with the provider"),
+    );
     Some(issuer.to_owned())
 }
 
@@ -101,8 +105,10 @@ fn add_directory(plan: &mut ImportPlan, component: &Value) -> String {
     let classes = get_str(config, "userObjectClasses").split(',').map(str::trim).filter(|class| !class.is_empty());
     let classes: Vec<String> = classes.map(|class| format!("(objectClass={class})")).collect();
     let filter = format!("(&{}{})", classes.concat(), get_str(config, "customUserSearchFilter"));
-    let (password, name) =
-        (unmasked_secret(get_str(config, "bindCredential")).unwrap_or_default(), get_str(config, "usernameLDAPAttribute"));
+    let (password, name) = (
+        unmasked_secret(get_str(config, "bindCredential")).unwrap_or_default(),
+        get_str(config, "usernameLDAPAttribute"),
+    );
     let values = [
         ("enabled", format_bool(get_bool(config, "enabled") != Some(false))),
         ("servers", get_str(config, "connectionUrl")),
@@ -117,12 +123,16 @@ fn add_directory(plan: &mut ImportPlan, component: &Value) -> String {
         ("sync_every", "0"),
         ("changes_every", "0"),
     ];
-    let id =
-        add_source(plan, row_ref, if get_str(config, "vendor") == "ad" { "active-directory" } else { "openldap" }, &values);
+    let id = add_source(
+        plan,
+        row_ref,
+        if get_str(config, "vendor") == "ad" { "active-directory" } else { "openldap" },
+        &values,
+    );
     plan.report_row(
         RowVerdict::Altered,
         row_ref,
-        format!("without its mappers, and not synchronised: run woadctl idm test {id}, then set --sync-every"),
+        format!("without its mappers, and not synchronised: run woadctl source test {id}, then set --sync-every"),
     );
     id
 }

@@ -3,8 +3,8 @@
 mod clients;
 mod export;
 mod identity_sources;
-mod users;
 mod roles;
+mod users;
 
 use std::path::PathBuf;
 
@@ -84,26 +84,44 @@ fn add_signing_keys(plan: &mut ImportPlan, realm: &Value) {
         .iter()
         .filter(|provider| get_bool(get_field(provider, "config"), "enabled") != Some(false));
     let (mut rsa_keys, mut unsupported): (Vec<&Value>, Vec<&Value>) = providers.partition(|provider| {
-        ["rsa", "rsa-generated"].contains(&get_str(provider, "providerId")) && get_str(get_field(provider, "config"), "keyUse") != "ENC"
+        ["rsa", "rsa-generated"].contains(&get_str(provider, "providerId"))
+            && get_str(get_field(provider, "config"), "keyUse") != "ENC"
     });
-    unsupported.retain(|provider| ["ec", "ed", "java"].iter().any(|kind| get_str(provider, "providerId").starts_with(kind)));
+    unsupported
+        .retain(|provider| ["ec", "ed", "java"].iter().any(|kind| get_str(provider, "providerId").starts_with(kind)));
     for other in unsupported {
-        plan.reject(("keys", get_str(other, "name")), "only RSA keys are imported: clients pick up the realm's own keys");
+        plan.reject(
+            ("keys", get_str(other, "name")),
+            "only RSA keys are imported: clients pick up the realm's own keys",
+        );
     }
-    rsa_keys.sort_by_key(|provider| std::cmp::Reverse(get_str(get_field(provider, "config"), "priority").parse::<i64>().unwrap_or_default()));
+    rsa_keys.sort_by_key(|provider| {
+        std::cmp::Reverse(get_str(get_field(provider, "config"), "priority").parse::<i64>().unwrap_or_default())
+    });
     let mut signs = true;
     // Very old exports have a single key at the top level.
     let legacy_key = Some(("privateKey", realm)).filter(|_| !get_str(realm, "privateKey").is_empty());
-    for (name, config) in rsa_keys.into_iter().map(|provider| (get_str(provider, "name"), get_field(provider, "config"))).chain(legacy_key) {
+    for (name, config) in rsa_keys
+        .into_iter()
+        .map(|provider| (get_str(provider, "name"), get_field(provider, "config")))
+        .chain(legacy_key)
+    {
         let der: String = get_str(config, "privateKey").lines().filter(|line| !line.starts_with("-----")).collect();
         let Some(derived) = derive_kid(&der) else {
-            plan.reject(("keys", name), "the export does not have its private key, or the key has fewer than 2048 bits");
+            plan.reject(
+                ("keys", name),
+                "the export does not have its private key, or the key has fewer than 2048 bits",
+            );
             continue;
         };
         let kid = Some(get_str(config, "kid")).filter(|kid| !kid.is_empty()).unwrap_or(&derived).to_owned();
         let signs = get_bool(config, "active") != Some(false) && std::mem::take(&mut signs);
         plan.source_signing_alg = plan.source_signing_alg.or(signs.then_some("RS256"));
-        plan.add_record(("keys", name), format!("key:{derived}"), ImportRecordKind::PrivateKey { kid, der: Secret(der.into()), signs });
+        plan.add_record(
+            ("keys", name),
+            format!("key:{derived}"),
+            ImportRecordKind::PrivateKey { kid, der: Secret(der.into()), signs },
+        );
     }
 }
 
@@ -123,7 +141,11 @@ pub(crate) fn build_plan(args: &ImportKeycloakArgs, issuer: &str) -> Result<Impo
         );
     }
     if get_bool(realm, "enabled") == Some(false) {
-        plan.report_row(RowVerdict::Urgent, ("realm", get_str(realm, "realm")), "is disabled in Keycloak, but realms can't be disabled in Woad");
+        plan.report_row(
+            RowVerdict::Urgent,
+            ("realm", get_str(realm, "realm")),
+            "is disabled in Keycloak, but realms can't be disabled in Woad",
+        );
     }
     add_signing_keys(&mut plan, realm);
     roles::add_to_plan(&mut plan, realm);

@@ -27,9 +27,14 @@ fn map_role_name(client: &str, role: &str) -> Option<String> {
 fn collect_role_names(owner: &Value, realm: &str, clients: &str) -> Vec<String> {
     let by_client = get_field(owner, clients);
     let ids = by_client.as_object().into_iter().flat_map(|entries| entries.keys());
-    let entries = ids.flat_map(|client| get_strs(by_client, client).into_iter().map(move |role| (client.as_str(), role)));
+    let entries =
+        ids.flat_map(|client| get_strs(by_client, client).into_iter().map(move |role| (client.as_str(), role)));
     // A slash in the name would make it look like another client's role.
-    let entries = get_strs(owner, realm).into_iter().map(|role| ("", role)).chain(entries).filter(|(_, role)| !role.contains('/'));
+    let entries = get_strs(owner, realm)
+        .into_iter()
+        .map(|role| ("", role))
+        .chain(entries)
+        .filter(|(_, role)| !role.contains('/'));
     entries.filter_map(|(client, role)| map_role_name(client, role)).collect()
 }
 
@@ -45,7 +50,8 @@ fn compute_depth(
     }
     cache.insert(role.to_owned(), 0);
     let includes = entries.get(role).into_iter().flat_map(|(_, includes)| includes).filter(|_| remaining != 0);
-    let max_depth = includes.map(|other| compute_depth(other, entries, cache, remaining - 1) + 1).max().unwrap_or_default();
+    let max_depth =
+        includes.map(|other| compute_depth(other, entries, cache, remaining - 1) + 1).max().unwrap_or_default();
     cache.insert(role.to_owned(), max_depth);
     max_depth
 }
@@ -53,8 +59,9 @@ fn compute_depth(
 pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
     let (roles, mut entries) = (get_field(realm, "roles"), BTreeMap::new());
     let client_roles = get_field(roles, "client").as_object().into_iter().flatten();
-    let client_roles = client_roles
-        .flat_map(|(client, entries)| entries.as_array().into_iter().flatten().map(move |role| (client.as_str(), role)));
+    let client_roles = client_roles.flat_map(|(client, entries)| {
+        entries.as_array().into_iter().flatten().map(move |role| (client.as_str(), role))
+    });
     for (client, role) in array_field(roles, "realm").iter().map(|role| ("", role)).chain(client_roles) {
         let Some(name) = map_role_name(client, get_str(role, "name")) else { continue };
         let mut includes = collect_role_names(get_field(role, "composites"), "realm", "client");
@@ -85,9 +92,17 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
     }
     let mut depths = BTreeMap::new();
     for (role, (description, includes)) in &entries {
-        let kind =
-            ImportRecordKind::AppRole { role: role.clone(), description: (*description).to_owned(), includes: includes.clone() };
-        plan.add_at_depth(compute_depth(role, &entries, &mut depths, MAX_DEPTH), ("roles", role), format!("role:{role}"), kind);
+        let kind = ImportRecordKind::AppRole {
+            role: role.clone(),
+            description: (*description).to_owned(),
+            includes: includes.clone(),
+        };
+        plan.add_at_depth(
+            compute_depth(role, &entries, &mut depths, MAX_DEPTH),
+            ("roles", role),
+            format!("role:{role}"),
+            kind,
+        );
     }
 }
 
@@ -107,7 +122,10 @@ pub(super) fn add_assignments(plan: &mut ImportPlan, (location, holder_name): Ro
 
 /// Reports the roles of a client's service account as not imported.
 pub(super) fn report_service_account_roles(plan: &mut ImportPlan, row_ref: RowRef<'_>, account: &Value) {
-    for role in collect_role_names(account, "realmRoles", "clientRoles").into_iter().filter(|role| !role.starts_with(DEFAULT_ROLE_PREFIX)) {
+    for role in collect_role_names(account, "realmRoles", "clientRoles")
+        .into_iter()
+        .filter(|role| !role.starts_with(DEFAULT_ROLE_PREFIX))
+    {
         plan.reject(row_ref, format!("the role {role}: in Woad, clients have scopes but no roles"));
     }
 }

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD};
 use serde_json::{Value, json};
-use woad_admin_api::import::{ImportedPasskey, ImportedUser, ImportRecordKind};
+use woad_admin_api::import::{ImportRecordKind, ImportedPasskey, ImportedUser};
 use woad_admin_api::user::{LinkedAccount, ProviderProtocol};
 
 use super::super::plan::{RowRef, encode_base64, non_empty_secret, parse_typed};
 use super::super::{ImportPlan, RowVerdict};
 use super::export::RealmExport;
 use super::identity_sources::ImportedSources;
-use super::{get_bool, is_set, array_field, get_field, roles, get_str, get_strs};
+use super::{array_field, get_bool, get_field, get_str, get_strs, is_set, roles};
 
 /// Attributes that Keycloak stores for users from a directory.
 const DIRECTORY_ATTRIBUTES: [&str; 5] =
@@ -21,20 +21,33 @@ const DIRECTORY_ATTRIBUTES: [&str; 5] =
 /// Maps attributes. In Woad an attribute has one value, so multiple values are joined with commas.
 fn map_attributes(object: &Value) -> Vec<Value> {
     let items = get_field(object, "attributes");
-    let names =
-        items.as_object().into_iter().flat_map(|items| items.keys()).filter(|name| !DIRECTORY_ATTRIBUTES.contains(&name.as_str()));
+    let names = items
+        .as_object()
+        .into_iter()
+        .flat_map(|items| items.keys())
+        .filter(|name| !DIRECTORY_ATTRIBUTES.contains(&name.as_str()));
     names.map(|name| json!({ "name": name, "value": get_strs(items, name).join(",") })).collect()
 }
 
 /// Adds groups with all their subgroups, and records their plan keys by path.
-fn add_groups(plan: &mut ImportPlan, items: &[Value], (parent_path, parent): (&str, Option<&str>), keys: &mut BTreeMap<String, String>) {
+fn add_groups(
+    plan: &mut ImportPlan,
+    items: &[Value],
+    (parent_path, parent): (&str, Option<&str>),
+    keys: &mut BTreeMap<String, String>,
+) {
     for group in items {
         let (path, id) = (format!("{parent_path}/{}", get_str(group, "name")), get_str(group, "id"));
         let key = format!("group:{}", if id.is_empty() { &path } else { id });
         let fields = json!({ "id": id, "parent": parent, "name": get_str(group, "name"), "description": get_str(group, "description"), "attributes": map_attributes(group) });
         match parse_typed(fields) {
             Ok(fields) => {
-                plan.add_at_depth(path.matches('/').count(), ("groups", &path), key.clone(), ImportRecordKind::Group(fields));
+                plan.add_at_depth(
+                    path.matches('/').count(),
+                    ("groups", &path),
+                    key.clone(),
+                    ImportRecordKind::Group(fields),
+                );
             }
             Err(reason) => plan.reject(("groups", &path), reason),
         }
@@ -66,12 +79,13 @@ fn map_password_hash(credential: &Value) -> Option<String> {
     if algorithm == "bcrypt" {
         return Some(value.to_owned());
     }
-    let [salt, value] =
-        [get_str(&secret, "salt"), value].map(|item| decode_base64(item).map(|bytes| BASE64_STANDARD_NO_PAD.encode(bytes)));
+    let [salt, value] = [get_str(&secret, "salt"), value]
+        .map(|item| decode_base64(item).map(|bytes| BASE64_STANDARD_NO_PAD.encode(bytes)));
     let (salt, value, parameters) = (salt?, value?, get_field(&data, "additionalParameters"));
     Some(if algorithm == "argon2" {
         let version = if get_str(parameters, "version") == "1.0" { 16 } else { 19 };
-        let (kind, memory, lanes) = (get_str(parameters, "type"), get_str(parameters, "memory"), get_str(parameters, "parallelism"));
+        let (kind, memory, lanes) =
+            (get_str(parameters, "type"), get_str(parameters, "memory"), get_str(parameters, "parallelism"));
         format!("$argon2{kind}$v={version}$m={memory},t={iterations},p={lanes}${salt}${value}")
     } else {
         format!("${algorithm}$i={iterations}${salt}${value}")
@@ -82,7 +96,8 @@ fn map_password_hash(credential: &Value) -> Option<String> {
 fn map_totp_seed(credential: &Value) -> Option<Vec<u8>> {
     let (secret, data) = split_credential(credential);
     let number = |name| data.get(name).and_then(Value::as_u64);
-    let is_supported = (number("digits"), number("period"), get_str(&data, "algorithm")) == (Some(6), Some(30), "HmacSHA1");
+    let is_supported =
+        (number("digits"), number("period"), get_str(&data, "algorithm")) == (Some(6), Some(30), "HmacSHA1");
     let value = Some(get_str(&secret, "value"))
         .filter(|value| is_supported && get_str(&data, "subType") != "hotp" && !value.is_empty())?;
     if get_str(&data, "secretEncoding") == "BASE32" {
@@ -120,7 +135,8 @@ fn map_credentials<'a>(
         target.second_factor |= ["otp", "totp", "hotp", "webauthn"].contains(&kind);
         let is_imported = match kind {
             "password" if !get_str(credential, "value").is_empty() => {
-                (plaintext, target.temporary) = (get_str(credential, "value"), target.temporary || is_set(credential, "temporary"));
+                (plaintext, target.temporary) =
+                    (get_str(credential, "value"), target.temporary || is_set(credential, "temporary"));
                 true
             }
             "password" => {
@@ -162,7 +178,8 @@ fn add_user(
     let mut extra = ImportedUser {
         created_ms: user.get("createdTimestamp").and_then(Value::as_u64).unwrap_or_default(),
         temporary: get_strs(user, "requiredActions").contains(&"UPDATE_PASSWORD"),
-        manager: directory.map(|source_id| (source_id.clone(), get_str(get_field(user, "attributes"), "LDAP_ID").to_owned())),
+        manager: directory
+            .map(|source_id| (source_id.clone(), get_str(get_field(user, "attributes"), "LDAP_ID").to_owned())),
         ..ImportedUser::default()
     };
     let plaintext = map_credentials(plan, row_ref, (user, realm, host), &mut extra);

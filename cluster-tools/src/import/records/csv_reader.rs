@@ -29,7 +29,8 @@ impl<'a> CsvRows<'a> {
     fn read_cell(&mut self) -> Option<(String, CellTerminator)> {
         let delimiter = self.delimiter;
         let is_terminator = |character: char| character == '\n' || character == delimiter;
-        let start = self.rest.trim_start_matches(|character: char| character.is_whitespace() && !is_terminator(character));
+        let start =
+            self.rest.trim_start_matches(|character: char| character.is_whitespace() && !is_terminator(character));
         let mut text = String::new();
         let after = if let Some(mut quoted) = start.strip_prefix('"') {
             loop {
@@ -53,7 +54,8 @@ impl<'a> CsvRows<'a> {
             }
             None => (after.trim(), CellTerminator::RowEnd, ""),
         };
-        let is_well_formed = if start.starts_with('"') { plain.is_empty() } else { plain.matches('"').count() % 2 == 0 };
+        let is_well_formed =
+            if start.starts_with('"') { plain.is_empty() } else { plain.matches('"').count() % 2 == 0 };
         if !is_well_formed {
             return None;
         }
@@ -138,6 +140,6 @@ mod tests {
             assert_eq!(found, [row(1, &["x", "y"]), (2, None), row(3, &["2", "z"])], "{bad}");
         }
         let message = CsvRows::new("1,5\",s3cret", ',').find_map(|(_, cells)| cells.err()).unwrap();
-        assert!(message.starts_with("has a quotation mark inside its cell 2; put the whole cell"), "{message}");
+        assert!(message.starts_with("has a stray quotation mark in cell 2; put the whole cell"), "{message}");
     }
 }

@@ -13,10 +13,10 @@ use tokio::time::sleep;
 use uuid::Uuid;
 use woad_admin_api::{Endpoint, group, user};
 
-use super::record_line::{RecordKind, RecordLine};
 use super::membership::{UserGroupRecord, take_timestamps};
 use super::progress::Progress;
-use super::totals::{RecordOutcome, ImportTotals};
+use super::record_line::{RecordKind, RecordLine};
+use super::totals::{ImportTotals, RecordOutcome};
 use crate::admin::{AdminClient, ApiCall, format_reference};
 use crate::error::CliError;
 
@@ -128,7 +128,8 @@ impl RecordImporter<'_> {
         let Ok(users) = users else { return Ok(None) };
         let body = Map::from_iter([("users".to_owned(), json!(users))]);
         let key = Uuid::new_v4().to_string();
-        let call = || ApiCall::with_fields(&user::CREATE_BATCH, &[self.realm], body.clone()).with_idempotency_key(key.clone());
+        let call =
+            || ApiCall::with_fields(&user::CREATE_BATCH, &[self.realm], body.clone()).with_idempotency_key(key.clone());
         let response = match self.admin.call_with_retries(call).await {
             Ok(response) => response,
             Err(failure) if affects_all_records(&failure) => return Err(failure),
@@ -143,14 +144,16 @@ impl RecordImporter<'_> {
     async fn import_record(&self, line: RecordLine) -> Result<RecordOutcome, CliError> {
         match line.kind {
             RecordKind::Group => self.create(&group::CREATE, line.record()).await,
-            RecordKind::User => match self.create(&user::CREATE, build_user_body(&line).map_err(CliError::Usage)?).await {
-                Err(failure) if failure.is_kind("erased") => {
-                    let names = ["user_name", "id"].map(|name| line.string_field(name).to_lowercase());
-                    self.erased.lock().extend(names.into_iter().filter(|name| !name.is_empty()));
-                    Err(CliError::Usage(ERASED_MESSAGE.to_owned()))
+            RecordKind::User => {
+                match self.create(&user::CREATE, build_user_body(&line).map_err(CliError::Usage)?).await {
+                    Err(failure) if failure.is_kind("erased") => {
+                        let names = ["user_name", "id"].map(|name| line.string_field(name).to_lowercase());
+                        self.erased.lock().extend(names.into_iter().filter(|name| !name.is_empty()));
+                        Err(CliError::Usage(ERASED_MESSAGE.to_owned()))
+                    }
+                    result => result,
                 }
-                result => result,
-            },
+            }
             RecordKind::Membership => self.add_to_group(&line, &group::ADD_MEMBER).await,
             RecordKind::Manager => self.add_to_group(&line, &group::ADD_MANAGER).await,
         }
@@ -166,14 +169,17 @@ impl RecordImporter<'_> {
             match self.admin.call_with_retries(call).await {
                 Ok(_) => return Ok(RecordOutcome::Created),
                 Err(failure) if failure.is_kind("exists") => return Ok(RecordOutcome::AlreadyExisted),
-                Err(failure) if failure.is_kind("being-removed") && started.elapsed() < REMOVAL_TIMEOUT => sleep(RETRY_DELAY).await,
+                Err(failure) if failure.is_kind("being-removed") && started.elapsed() < REMOVAL_TIMEOUT => {
+                    sleep(RETRY_DELAY).await
+                }
                 Err(failure) => return Err(failure),
             }
         }
     }
 
     async fn add_to_group<B>(&self, line: &RecordLine, endpoint: &Endpoint<B>) -> Result<RecordOutcome, CliError> {
-        let UserGroupRecord { user, group, period } = UserGroupRecord::parse(line.kind, line.record()).map_err(CliError::Usage)?;
+        let UserGroupRecord { user, group, period } =
+            UserGroupRecord::parse(line.kind, line.record()).map_err(CliError::Usage)?;
         if self.erased.lock().contains(&user.to_lowercase()) {
             return Ok(RecordOutcome::UserErased);
         }
@@ -187,7 +193,11 @@ impl RecordImporter<'_> {
             }
         };
         let response = self.admin.call_with_retries(call).await?;
-        Ok(if response.get("added") == Some(&Value::Bool(false)) { RecordOutcome::AlreadyExisted } else { RecordOutcome::Created })
+        Ok(if response.get("added") == Some(&Value::Bool(false)) {
+            RecordOutcome::AlreadyExisted
+        } else {
+            RecordOutcome::Created
+        })
     }
 }
 
@@ -237,7 +247,8 @@ mod tests {
 
     #[test]
     fn users_without_passwords_are_batched() {
-        let line = |number, record: Value| RecordLine::new(number, RecordKind::User, record.as_object().unwrap().clone());
+        let line =
+            |number, record: Value| RecordLine::new(number, RecordKind::User, record.as_object().unwrap().clone());
         let mut lines: Vec<RecordLine> = (1..=12).map(|number| line(number, json!({}))).collect();
         lines.insert(5, line(13, json!({ "password": "x" })));
         let sizes: Vec<usize> = split_into_batches(lines).iter().map(Vec::len).collect();

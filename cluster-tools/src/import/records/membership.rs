@@ -27,9 +27,11 @@ impl UserGroupRecord {
             _ => Err("user and group are required, each as a name or id".to_owned()),
         };
         let (user, group) = (name("user")?, name("group")?);
-        let period = if kind == RecordKind::Membership { take_timestamps(&mut record, &PERIOD_FIELDS)? } else { Map::new() };
+        let period =
+            if kind == RecordKind::Membership { take_timestamps(&mut record, &PERIOD_FIELDS)? } else { Map::new() };
         let Some(unknown) = record.keys().next() else { return Ok(Self { user, group, period }) };
-        let unknown: String = unknown.chars().take(MAX_QUOTED_CHARS).map(|c| if c.is_control() { '?' } else { c }).collect();
+        let unknown: String =
+            unknown.chars().take(MAX_QUOTED_CHARS).map(|c| if c.is_control() { '?' } else { c }).collect();
         let fields = if kind == RecordKind::Membership { "user, group, starts and ends" } else { "user and group" };
         Err(format!("unknown field `{unknown}`: a {} has {fields}", kind.name()))
     }
@@ -37,7 +39,10 @@ impl UserGroupRecord {
 
 /// Removes timestamps from a record, each under either of its two names. A value is an RFC 3339 string or, under the
 /// name that ends in `_ms`, a number of milliseconds.
-pub(super) fn take_timestamps(record: &mut Map<String, Value>, names: &[(&str, &str)]) -> Result<Map<String, Value>, String> {
+pub(super) fn take_timestamps(
+    record: &mut Map<String, Value>,
+    names: &[(&str, &str)],
+) -> Result<Map<String, Value>, String> {
     let mut timestamps = Map::new();
     for (plain, in_ms) in names {
         let (plain_value, ms_value) = (record.shift_remove(*plain), record.shift_remove(*in_ms));
@@ -94,12 +99,16 @@ mod tests {
                 "unknown field `end_ms`: a membership has user, group, starts and ends",
             ),
             (RecordKind::Manager, json!({"ends_ms": 5}), "unknown field `ends_ms`: a manager has user and group"),
-            (RecordKind::Membership, json!({"ends": 5}), "ends: a moment such as"),
-            (RecordKind::Membership, json!({"ends": "31.1.2027"}), "ends: a day such as"),
-            (RecordKind::Membership, json!({"ends_ms": null}), "ends: a moment such as"),
-            (RecordKind::Membership, json!({"ends": "2027-01-31T12:00:00Z", "ends_ms": 5}), "ends and ends_ms are the same"),
-            (RecordKind::Membership, json!({"user": 7}), "user and group are needed"),
-            (RecordKind::Manager, json!({"group": ""}), "user and group are needed"),
+            (RecordKind::Membership, json!({"ends": 5}), "ends: expected a timestamp such as"),
+            (RecordKind::Membership, json!({"ends": "31.1.2027"}), "ends: expected a date such as"),
+            (RecordKind::Membership, json!({"ends_ms": null}), "ends: expected a timestamp such as"),
+            (
+                RecordKind::Membership,
+                json!({"ends": "2027-01-31T12:00:00Z", "ends_ms": 5}),
+                "ends and ends_ms are the same",
+            ),
+            (RecordKind::Membership, json!({"user": 7}), "user and group are required"),
+            (RecordKind::Manager, json!({"group": ""}), "user and group are required"),
         ] {
             let mut record = json!({"user": "a", "group": "g"});
             record.as_object_mut().unwrap().extend(extra.as_object().unwrap().clone());

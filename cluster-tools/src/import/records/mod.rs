@@ -4,17 +4,17 @@
 //! a `user`, and a `membership` or `manager` by the names of the user and the group. Passwords are never exported, but
 //! are imported if present.
 
+mod csv_reader;
 mod importer;
-mod record_line;
 mod membership;
 mod progress;
-mod csv_reader;
+mod record_line;
 pub(crate) mod sheet;
 mod totals;
 
 use crate::strict_json;
 
 pub(crate) use importer::{DEFAULT_CONCURRENCY, RecordImporter};
-pub(crate) use record_line::{RecordKind, RecordLine, read_json_lines};
 pub(crate) use progress::Progress;
+pub(crate) use record_line::{RecordKind, RecordLine, read_json_lines};
 pub(crate) use totals::ImportTotals;

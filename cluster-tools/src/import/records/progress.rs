@@ -41,8 +41,14 @@ impl Progress {
     /// Creates a bar if standard error is a terminal. Otherwise, progress lines are passed to `print`.
     pub(crate) fn new(print: impl Fn(&str) + Send + 'static) -> Self {
         if !io::stderr().is_terminal() {
-            let progress_log =
-                ProgressLog { print: Box::new(print), label: "", done: 0, total: None, is_estimate: false, last_printed: Instant::now() };
+            let progress_log = ProgressLog {
+                print: Box::new(print),
+                label: "",
+                done: 0,
+                total: None,
+                is_estimate: false,
+                last_printed: Instant::now(),
+            };
             return Self::Log(Mutex::new(progress_log));
         }
         Self::Bar(Mutex::new(ProgressBar::hidden()))
@@ -53,11 +59,13 @@ impl Progress {
         match self {
             Self::Bar(bar) => {
                 let target = ProgressDrawTarget::stderr_with_hz(REDRAW_HZ);
-                *bar.lock() = ProgressBar::with_draw_target(total, target).with_style(bar_style(total)).with_message(label);
+                *bar.lock() =
+                    ProgressBar::with_draw_target(total, target).with_style(bar_style(total)).with_message(label);
             }
             Self::Log(progress_log) => {
                 let mut progress_log = progress_log.lock();
-                (progress_log.label, progress_log.done, progress_log.total, progress_log.last_printed) = (label, 0, total, Instant::now());
+                (progress_log.label, progress_log.done, progress_log.total, progress_log.last_printed) =
+                    (label, 0, total, Instant::now());
                 progress_log.is_estimate = false;
             }
             Self::Hidden => {}
@@ -123,7 +131,11 @@ fn bar_style(total: Option<u64>) -> ProgressStyle {
 impl ProgressLog {
     fn print_line(&self) {
         let about = if self.is_estimate { "about " } else { "" };
-        let total = self.total.filter(|total| *total >= self.done).map(|total| format!(" of {about}{total}")).unwrap_or_default();
+        let total = self
+            .total
+            .filter(|total| *total >= self.done)
+            .map(|total| format!(" of {about}{total}"))
+            .unwrap_or_default();
         (self.print)(&format!("{}: {}{total}", self.label, self.done));
     }
 }
@@ -139,7 +151,8 @@ mod tests {
         let printed = Arc::new(Mutex::new(Vec::new()));
         let log = Arc::clone(&printed);
         let print = Box::new(move |line: &str| log.lock().push(line.to_owned()));
-        let progress_log = ProgressLog { print, label: "", done: 0, total: None, is_estimate: false, last_printed: Instant::now() };
+        let progress_log =
+            ProgressLog { print, label: "", done: 0, total: None, is_estimate: false, last_printed: Instant::now() };
         let progress = Progress::Log(Mutex::new(progress_log));
         for (label, total) in [("users", Some(3)), ("groups", None)] {
             progress.begin(label, total);
@@ -155,7 +168,8 @@ mod tests {
         let printed = Arc::new(Mutex::new(Vec::new()));
         let log = Arc::clone(&printed);
         let print = Box::new(move |line: &str| log.lock().push(line.to_owned()));
-        let progress_log = ProgressLog { print, label: "", done: 0, total: None, is_estimate: false, last_printed: Instant::now() };
+        let progress_log =
+            ProgressLog { print, label: "", done: 0, total: None, is_estimate: false, last_printed: Instant::now() };
         let progress = Progress::Log(Mutex::new(progress_log));
         let Progress::Log(progress_log) = &progress else { unreachable!() };
         progress.begin_estimated("records", 342);

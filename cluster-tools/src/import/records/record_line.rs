@@ -12,7 +12,7 @@ const MAX_LINE_BYTES: u64 = 1024 * 1024;
 
 /// The message for a file that is rejected as a whole.
 const NO_RECORDS_MESSAGE: &str = "contains no records. Expected one JSON object per line, each with its kind \
-    (docs/people.md, \"Many at once\"); convert indented JSON with `jq -c .`, and an array with `jq -c '.[]'`";
+    (docs/administer/users.md, \"Bulk import and export\"); convert indented JSON with `jq -c .`, and an array with `jq -c '.[]'`";
 
 /// The kind of a record. Kinds are imported in this order, since each depends on those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,7 +39,7 @@ impl RecordKind {
     pub(crate) const fn plural(self) -> &'static str {
         match self {
             Self::Group => "groups",
-            Self::User => "people",
+            Self::User => "users",
             Self::Membership => "memberships",
             Self::Manager => "managers",
         }
@@ -148,7 +148,8 @@ fn skip_line(reader: &mut impl BufRead) -> io::Result<()> {
 fn parse_object(bytes: &[u8]) -> Result<Map<String, Value>, String> {
     let text = woad_text_file::decode_utf8(bytes).map_err(|_| "is not UTF-8; save the file as UTF-8".to_owned())?;
     let parsed = serde_json::from_str::<StrictJson>(text);
-    let parsed = parsed.map_err(|error| format!("{} (column {})", StrictJson::describe_error(&error), error.column()))?;
+    let parsed =
+        parsed.map_err(|error| format!("{} (column {})", StrictJson::describe_error(&error), error.column()))?;
     if let StrictJson(Value::Object(record)) = parsed { Ok(record) } else { Err("not a JSON object".to_owned()) }
 }
 
@@ -188,13 +189,14 @@ mod tests {
             "kind,user_name\nuser,a\n",
         ] {
             let error = read_json_lines(text.as_bytes()).map(|_| ()).unwrap_err().to_string();
-            assert!(error.starts_with("holds no records. One a line is wanted"), "{text}: {error}");
+            assert!(error.starts_with("contains no records. Expected one JSON object per line"), "{text}: {error}");
         }
     }
 
     #[test]
     fn line_in_another_encoding_is_reported_as_not_utf8() {
-        let (lines, invalid) = read_json_lines(&b"{\"kind\":\"user\"}\n{\"kind\":\"user\",\"user_name\":\"Zo\xeb\"}\n"[..]).unwrap();
+        let (lines, invalid) =
+            read_json_lines(&b"{\"kind\":\"user\"}\n{\"kind\":\"user\",\"user_name\":\"Zo\xeb\"}\n"[..]).unwrap();
         let reason = "is not UTF-8; save the file as UTF-8".to_owned();
         assert_eq!((lines.len(), invalid), (1, vec![InvalidLine { number: 2, reason }]));
     }
@@ -206,7 +208,9 @@ mod tests {
             let (before, after) = (r#"{"kind":"user","x":""#, r#""}"#);
             format!("{before}{}{after}", "x".repeat(length - before.len() - after.len()))
         };
-        for (length, taken) in [(max_bytes - 1, true), (max_bytes, true), (max_bytes + 1, false), (max_bytes * 10, false)] {
+        for (length, taken) in
+            [(max_bytes - 1, true), (max_bytes, true), (max_bytes + 1, false), (max_bytes * 10, false)]
+        {
             let text = format!("{}\n{{\"kind\":\"user\"}}\n", line_of_length(length));
             let (lines, invalid) = read_json_lines(text.as_bytes()).unwrap();
             let numbers: Vec<_> = lines.iter().map(|line| line.number).collect();
@@ -224,7 +228,10 @@ mod tests {
             r#"{"kind":"user","emails":[{"value":"a","value":"b"}]}"#,
         ] {
             let (lines, invalid) = read_json_lines(text.as_bytes()).unwrap();
-            assert!(lines.is_empty() && invalid[0].reason.starts_with("a member is named twice (column"), "{invalid:?}");
+            assert!(
+                lines.is_empty() && invalid[0].reason.starts_with("an object has a duplicate key (column"),
+                "{invalid:?}"
+            );
         }
         let (lines, _) = read_json_lines(r#"{"kind":"user","x":[null,true,-1,1,1.5,"\u0041",{}]}"#.as_bytes()).unwrap();
         assert_eq!(Value::Object(lines[0].record()).to_string(), r#"{"x":[null,true,-1,1,1.5,"A",{}]}"#);

@@ -5,8 +5,8 @@ use std::io::{self, Read};
 use serde_json::{Map, Value, json};
 use zeroize::Zeroizing;
 
-use super::record_line::{InvalidLine, RecordKind, RecordLine};
 use super::csv_reader::CsvRows;
+use super::record_line::{InvalidLine, RecordKind, RecordLine};
 
 /// The cell delimiters, most common first. Spreadsheet programs choose one by locale.
 const DELIMITERS: [char; 3] = [',', ';', '\t'];
@@ -285,7 +285,12 @@ mod tests {
         let eva = r#"{"user_name":"eva","affiliation":"Laboratory, Bonn","password":"nine blue herons"}"#;
         assert_eq!(read_records(text), [(2, RecordKind::User, eva.to_owned())]);
         let (lines, invalid_lines) = read("user_name,title,password\neva,Dr. \"A, B\",s3cret\n".as_bytes()).unwrap();
-        assert!(lines.is_empty() && invalid_lines[0].reason.contains("quotation mark") && !invalid_lines[0].reason.contains("s3cret"), "{invalid_lines:?}");
+        assert!(
+            lines.is_empty()
+                && invalid_lines[0].reason.contains("quotation mark")
+                && !invalid_lines[0].reason.contains("s3cret"),
+            "{invalid_lines:?}"
+        );
     }
 
     /// A user list as the console exports it, with values that a spreadsheet would treat as formulas.
@@ -304,7 +309,11 @@ mod tests {
         for above in ["sep=;\r\n", "\n\n", "# people, 2027\n", "Members of the lab;;\n", ";;\n"] {
             let line = above.matches('\n').count() + 2;
             let found = read_records(&format!("{above}Login;Title;\nkai;a, b;\n"));
-            assert_eq!(found, [(line, RecordKind::User, r#"{"user_name":"kai","title":"a, b"}"#.to_owned())], "{above:?}");
+            assert_eq!(
+                found,
+                [(line, RecordKind::User, r#"{"user_name":"kai","title":"a, b"}"#.to_owned())],
+                "{above:?}"
+            );
         }
         assert_eq!(read_records("user_name\nkai\n"), [(2, RecordKind::User, r#"{"user_name":"kai"}"#.to_owned())]);
         for (line, tells) in [
@@ -322,12 +331,12 @@ mod tests {
     #[test]
     fn sheet_data_is_never_dropped_silently() {
         for (text, expected_error) in [
-            ("user_name,shoe size\na,44\n", "can't take the column \"shoe size\""),
+            ("user_name,shoe size\na,44\n", "has the unknown column \"shoe size\""),
             ("login,user name\na,b\n", "two columns for the same"),
             ("given,family\na,b\n", "no column user_name"),
             ("login,Gr\u{fffd}\u{fffd}e\na,b\n", "is not UTF-8"),
-            ("login,\"title\na,b\n", "quotation mark inside its cell 2"),
-            ("PK\u{3}\u{4}", "save its sheet of people as CSV"),
+            ("login,\"title\na,b\n", "stray quotation mark in cell 2"),
+            ("PK\u{3}\u{4}", "save its sheet of users as CSV"),
             ("alice,s3cret\n", "does not begin with the names of its columns"),
             // The third user's name is also a valid column heading.
             ("alice\nbob\nlogin\n", "does not begin with the names of its columns"),
@@ -335,7 +344,8 @@ mod tests {
             let error = read(text.as_bytes()).map(|_| ()).unwrap_err().to_string();
             assert!(error.contains(expected_error) && !error.contains("s3cret"), "{text}: {error}");
         }
-        let (lines, invalid_lines) = read(&b"user_name,active\na,maybe\n,yes\nb,no,s3cret\nZo\xeb,yes\nc,no\n"[..]).unwrap();
+        let (lines, invalid_lines) =
+            read(&b"user_name,active\na,maybe\n,yes\nb,no,s3cret\nZo\xeb,yes\nc,no\n"[..]).unwrap();
         assert_eq!(lines.iter().map(|line| line.number).collect::<Vec<_>>(), [6]);
         assert_eq!(invalid_lines.iter().map(|line| line.number).collect::<Vec<_>>(), [2, 3, 4, 5]);
         assert!(invalid_lines.iter().all(|line| !line.reason.contains("s3cret")), "{invalid_lines:?}");

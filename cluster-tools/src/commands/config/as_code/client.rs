@@ -6,11 +6,12 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
 use woad_admin_api::configuration::{
-    APPLY, PlanAction, ApplyConfigResponse, EXPORT, ItemFields, SectionFormat, ConfigItemsRequest, LIST, MAX_ITEMS, MAX_SIMULATION_BYTES, PLAN, ConfigSectionPage, ConfigPlan,
-    RENAMED_FROM, SIMULATE, SIMULATION_TIMEOUT, SIMULATION_TIMEOUT_STATUS, ConfigSection, PlanStep, DesiredItem,
+    APPLY, ApplyConfigResponse, ConfigItemsRequest, ConfigPlan, ConfigSection, ConfigSectionPage, DesiredItem, EXPORT,
+    ItemFields, LIST, MAX_ITEMS, MAX_SIMULATION_BYTES, PLAN, PlanAction, PlanStep, RENAMED_FROM, SIMULATE,
+    SIMULATION_TIMEOUT, SIMULATION_TIMEOUT_STATUS, SectionFormat,
 };
 
-use super::files::{EXPORTED_AT, ConfigFiles};
+use super::files::{ConfigFiles, EXPORTED_AT};
 use super::view::format_item_name;
 use crate::admin::ApiCall;
 use crate::commands::OperatorContext;
@@ -29,7 +30,9 @@ fn split_into_batches(items: &[DesiredItem]) -> Vec<Vec<DesiredItem>> {
     let (mut all, mut bytes) = (Vec::<Vec<DesiredItem>>::new(), 0);
     for item in items {
         let item_bytes = json!(item).to_string().len();
-        if let Some(last) = all.last_mut().filter(|last| last.len() < MAX_ITEMS && bytes + item_bytes <= MAX_BATCH_BYTES) {
+        if let Some(last) =
+            all.last_mut().filter(|last| last.len() < MAX_ITEMS && bytes + item_bytes <= MAX_BATCH_BYTES)
+        {
             last.push(item.clone());
         } else {
             all.push(vec![item.clone()]);
@@ -62,7 +65,9 @@ fn affected_items(items: &[DesiredItem], steps: &[PlanStep]) -> Vec<DesiredItem>
         ConfigSection::Realm | ConfigSection::Scopes | ConfigSection::RulesOfUse => false,
         ConfigSection::Groups => renames,
         ConfigSection::Clients => deleted.contains(&ConfigSection::Clients) && has_field(item, "role_audiences"),
-        ConfigSection::ApplicationPolicies => renames || planned.contains(&(ConfigSection::Clients, item.name.as_str())),
+        ConfigSection::ApplicationPolicies => {
+            renames || planned.contains(&(ConfigSection::Clients, item.name.as_str()))
+        }
         _ => renames || !deleted.is_empty(),
     };
     items.iter().filter(|item| has_step(item) || is_affected(item)).cloned().collect()
@@ -70,10 +75,15 @@ fn affected_items(items: &[DesiredItem], steps: &[PlanStep]) -> Vec<DesiredItem>
 
 impl ConfigClient<'_> {
     async fn call<T: DeserializeOwned>(&self, call: impl Fn() -> ApiCall) -> Result<T, CliError> {
-        serde_json::from_value(self.operator.admin.call_with_retries(call).await?).map_err(|_| CliError::InvalidResponse)
+        serde_json::from_value(self.operator.admin.call_with_retries(call).await?)
+            .map_err(|_| CliError::InvalidResponse)
     }
 
-    async fn send<T: DeserializeOwned>(&self, endpoint: &Endpoint<ConfigItemsRequest>, items: &ConfigItemsRequest) -> Result<T, CliError> {
+    async fn send<T: DeserializeOwned>(
+        &self,
+        endpoint: &Endpoint<ConfigItemsRequest>,
+        items: &ConfigItemsRequest,
+    ) -> Result<T, CliError> {
         self.call(|| ApiCall::with_body(endpoint, &[self.realm], items)).await
     }
 
@@ -81,8 +91,9 @@ impl ConfigClient<'_> {
     async fn fetch_section(&self, section: ConfigSection) -> Result<(BTreeMap<String, ItemFields>, u64), CliError> {
         let (mut all, mut after, mut position) = (BTreeMap::new(), None, u64::MAX);
         loop {
-            let page: ConfigSectionPage =
-                self.call(|| ApiCall::new(&EXPORT, &[self.realm, section.name()]).query_opt("after", after.as_ref())).await?;
+            let page: ConfigSectionPage = self
+                .call(|| ApiCall::new(&EXPORT, &[self.realm, section.name()]).query_opt("after", after.as_ref()))
+                .await?;
             all.extend(page.items);
             (after, position) = (page.next, position.min(page.position));
             if after.is_none() {
@@ -110,8 +121,11 @@ impl ConfigClient<'_> {
     /// may depend on are deleted last.
     pub(super) async fn list_items_with_deletions(&self, files: &ConfigFiles) -> Result<Vec<DesiredItem>, CliError> {
         let mut all: Vec<DesiredItem> = files.sections.values().flat_map(BTreeMap::values).cloned().collect();
-        for (&section, items) in files.sections.iter().rev().filter(|(section, _)| section.format() == SectionFormat::Named) {
-            let surplus = self.fetch_section(section).await?.0.into_keys().rev().filter(|name| !items.contains_key(name));
+        for (&section, items) in
+            files.sections.iter().rev().filter(|(section, _)| section.format() == SectionFormat::Named)
+        {
+            let surplus =
+                self.fetch_section(section).await?.0.into_keys().rev().filter(|name| !items.contains_key(name));
             all.extend(surplus.map(|name| DesiredItem {
                 section,
                 name,
@@ -168,8 +182,11 @@ impl ConfigClient<'_> {
         };
         plan.warnings.push(format!("the steps were checked one by one, not in sequence, because {cause}"));
         // A failed deletion would leave users with half of a change.
-        for rejection in
-            plan.steps.iter_mut().filter(|step| step.action == PlanAction::Delete).filter_map(|step| step.refusal.as_mut())
+        for rejection in plan
+            .steps
+            .iter_mut()
+            .filter(|step| step.action == PlanAction::Delete)
+            .filter_map(|step| step.refusal.as_mut())
         {
             rejection.may_pass = false;
         }
@@ -189,12 +206,15 @@ impl ConfigClient<'_> {
                 for items in split_into_batches(&remaining) {
                     let items = ConfigItemsRequest { items, exported_at: None };
                     let rejections = self.send::<ApplyConfigResponse>(&APPLY, &items).await?.refusals;
-                    waiting.extend(items.items.into_iter().zip(rejections).filter_map(|(item, cause)| Some((item, cause?))));
+                    waiting.extend(
+                        items.items.into_iter().zip(rejections).filter_map(|(item, cause)| Some((item, cause?))),
+                    );
                     if waiting.iter().any(|(_, cause)| !cause.may_pass) {
                         break;
                     }
                 }
-                if let Some((item, cause)) = waiting.iter().find(|(_, cause)| !cause.may_pass || waiting.len() == remaining.len())
+                if let Some((item, cause)) =
+                    waiting.iter().find(|(_, cause)| !cause.may_pass || waiting.len() == remaining.len())
                 {
                     let hint = "Other steps were applied; woadctl config plan shows what is left";
                     return Err(CliError::Aborted(format!(

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 use woad_admin_api::Secret;
-use woad_admin_api::configuration::{ItemFields, SectionFormat, LIST, ConfigSection, DesiredItem};
+use woad_admin_api::configuration::{ConfigSection, DesiredItem, ItemFields, LIST, SectionFormat};
 use yaml_serde::Value as Yaml;
 use zeroize::Zeroizing;
 
@@ -18,8 +18,8 @@ const MAX_BYTES: u64 = 64 * 1024 * 1024;
 /// The only top-level key that is not a section.
 pub(super) const EXPORTED_AT: &str = "exported_at";
 const EXPORT_HEADER: &str = "\
-# For woadctl config plan, apply and drift. A section that is left out is not managed here; an empty one means \"none\".
-# Secrets are not exported, and stay as they are unless they are named: secret: {file: PATH} or secret: {env: VARIABLE}.
+# For woadctl config plan, apply and drift. An omitted section is not managed by this file; an empty one means \"none\".
+# Secrets are not exported, and stay unchanged unless you specify them: secret: {file: PATH} or secret: {env: VARIABLE}.
 ";
 
 /// The desired state that the files describe.
@@ -33,7 +33,8 @@ pub(super) struct ConfigFiles {
 pub(super) fn to_yaml(document: &Value) -> Result<String, CliError> {
     let names = std::iter::once(EXPORTED_AT).chain(ConfigSection::ALL.iter().map(|(_, name, _)| *name));
     let parts = names.map(|name| yaml_serde::to_string(&BTreeMap::from([(name, document.get(name))])));
-    Ok(EXPORT_HEADER.to_owned() + &parts.collect::<Result<Vec<_>, _>>().map_err(|_| CliError::InvalidResponse)?.join("\n"))
+    Ok(EXPORT_HEADER.to_owned()
+        + &parts.collect::<Result<Vec<_>, _>>().map_err(|_| CliError::InvalidResponse)?.join("\n"))
 }
 
 /// Converts YAML to JSON. Keys such as `2027` or `true` become strings.
@@ -85,7 +86,8 @@ fn build_item(section: ConfigSection, name: &str, given: ItemFields, dir: &Path)
             text => drop(fields.insert(field, text.map_or(value, |text| text.as_str().into()))),
         }
     }
-    let is_none = fields.is_empty() && matches!(section, ConfigSection::RulesOfUse | ConfigSection::ApplicationPolicies);
+    let is_none =
+        fields.is_empty() && matches!(section, ConfigSection::RulesOfUse | ConfigSection::ApplicationPolicies);
     Ok(DesiredItem { section, name: name.to_owned(), fields: (!is_none).then_some(fields), secrets, seen: None })
 }
 
@@ -123,13 +125,16 @@ impl ConfigFiles {
                     continue;
                 }
                 let section_names = ConfigSection::ALL.map(|(_, name, _)| name).join(", ");
-                let section =
-                    ConfigSection::from_name(&key).ok_or_else(|| invalid(format!("unknown section {key}; the sections are {section_names}")))?;
+                let section = ConfigSection::from_name(&key)
+                    .ok_or_else(|| invalid(format!("unknown section {key}; the sections are {section_names}")))?;
                 let all = files.sections.entry(section).or_default();
                 for (name, fields) in parse_section(section, value).map_err(invalid)? {
                     let item = build_item(section, &name, fields, path.parent().unwrap_or(Path::new(".")))?;
                     if all.insert(name.clone(), item).is_some() {
-                        return Err(invalid(format!("{} is already defined in an earlier file", format_item_name(section, &name))));
+                        return Err(invalid(format!(
+                            "{} is already defined in an earlier file",
+                            format_item_name(section, &name)
+                        )));
                     }
                 }
             }

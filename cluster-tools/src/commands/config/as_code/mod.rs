@@ -1,21 +1,21 @@
 //! `woadctl config export`, `plan`, `apply` and `drift`. The node compares and writes; this module reads the files and
 //! prints the results.
 
-mod files;
 mod client;
+mod files;
 mod view;
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::json;
-use woad_admin_api::configuration::{PlanAction, ConfigPlan, PlanStep};
+use woad_admin_api::configuration::{ConfigPlan, PlanAction, PlanStep};
 
 use crate::commands::OperatorContext;
 use crate::error::CliError;
 use crate::output::write_stdout;
-use files::ConfigFiles;
 use client::ConfigClient;
+use files::ConfigFiles;
 
 #[derive(Subcommand)]
 pub(crate) enum AsCodeCommand {
@@ -77,10 +77,15 @@ fn show_plan(operator: &OperatorContext, steps: &[PlanStep], warnings: &[String]
 /// Fails if a step is rejected, unless another step may remove the cause.
 fn ensure_applicable(steps: &[PlanStep]) -> Result<(), CliError> {
     let has_others = steps.iter().any(|step| step.refusal.is_none() && step.action != PlanAction::Compare);
-    let rejected =
-        steps.iter().find_map(|step| Some((step, step.refusal.as_ref().filter(|cause| !(cause.may_pass && has_others))?)));
+    let rejected = steps
+        .iter()
+        .find_map(|step| Some((step, step.refusal.as_ref().filter(|cause| !(cause.may_pass && has_others))?)));
     rejected.map_or(Ok(()), |(step, cause)| {
-        Err(CliError::Aborted(format!("{}: {}; nothing was done", view::format_item_name(step.section, &step.name), cause.detail)))
+        Err(CliError::Aborted(format!(
+            "{}: {}; nothing was done",
+            view::format_item_name(step.section, &step.name),
+            cause.detail
+        )))
     })
 }
 
@@ -109,7 +114,9 @@ pub(crate) async fn run(operator: &OperatorContext, command: AsCodeCommand) -> R
                 operator.output.print(&document, |_| String::new())
             };
         }
-        AsCodeCommand::Plan(args) | AsCodeCommand::Apply(ApplyConfigArgs { planning: args, .. }) => (&args.of, !args.no_simulation),
+        AsCodeCommand::Plan(args) | AsCodeCommand::Apply(ApplyConfigArgs { planning: args, .. }) => {
+            (&args.of, !args.no_simulation)
+        }
         AsCodeCommand::Drift(target) => (target, false),
     };
     let (client, files) = (ConfigClient { operator, realm: &target.realm }, ConfigFiles::read(&target.files)?);

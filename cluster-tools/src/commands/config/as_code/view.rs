@@ -2,7 +2,7 @@
 
 use aws_lc_rs::digest::{SHA256, digest};
 use serde_json::{Value, json};
-use woad_admin_api::configuration::{PlanAction, FieldDifference, SectionFormat, ConfigSection, PlanStep};
+use woad_admin_api::configuration::{ConfigSection, FieldDifference, PlanAction, PlanStep, SectionFormat};
 
 use crate::table::{format_cell, sanitise_text};
 
@@ -54,17 +54,19 @@ fn render_step(step: &PlanStep) -> String {
             .map(|item| format!("{}: stays {}, not {}; only operators can change it", item.field, item.from, item.to)),
     );
     lines.extend(step.effects.iter().map(|effect| format!("! {effect}")));
-    let attribution =
-        step.author.as_ref().map(|(author, at_ms)| format!("by {author} at {}", format_cell(&json!({ "at_ms": at_ms }), "at_ms")));
+    let attribution = step
+        .author
+        .as_ref()
+        .map(|(author, at_ms)| format!("by {author} at {}", format_cell(&json!({ "at_ms": at_ms }), "at_ms")));
     lines.extend(match attribution {
-        Some(attribution) => Some(format!("! {} {attribution}", if step.by_hand { "changed manually, last" } else { "last changed" })),
+        Some(attribution) => {
+            Some(format!("! {} {attribution}", if step.by_hand { "changed manually, last" } else { "last changed" }))
+        }
         None => step.by_hand.then(|| "! changed manually, before the last 100,000 audit events".to_owned()),
     });
-    lines.extend(
-        step.refusal.as_ref().map(|cause| {
-            format!("! {}: {}", if cause.may_pass { "depends on another step" } else { "refused" }, cause.detail)
-        }),
-    );
+    lines.extend(step.refusal.as_ref().map(|cause| {
+        format!("! {}: {}", if cause.may_pass { "depends on another step" } else { "rejected" }, cause.detail)
+    }));
     lines.iter().fold(format!("{sign} {}\n", format_item_name(step.section, &step.name)), |text, line| {
         text + "    " + &sanitise_text(line) + "\n"
     })
@@ -85,7 +87,8 @@ pub(super) fn render_plan(steps: &[PlanStep], warnings: &[String], id: &str) -> 
 
 pub(super) fn render_drift(steps: &[PlanStep]) -> String {
     // Only `render_plan` finds out whether another step removes the cause of a rejection.
-    let describe =
-        |item: &PlanStep| render_step(&PlanStep { refusal: item.refusal.clone().filter(|rejection| !rejection.may_pass), ..item.clone() });
+    let describe = |item: &PlanStep| {
+        render_step(&PlanStep { refusal: item.refusal.clone().filter(|rejection| !rejection.may_pass), ..item.clone() })
+    };
     if steps.is_empty() { "no drift\n".to_owned() } else { steps.iter().map(describe).collect() }
 }

@@ -12,7 +12,7 @@ use base64::prelude::BASE64_STANDARD;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
-use woad_attribute_certificates::{AttributeCertificateContent, SerialNumber, AttributeCertificateSigner};
+use woad_attribute_certificates::{AttributeCertificateContent, AttributeCertificateSigner, SerialNumber};
 use woad_grid_certificates::{KeyPossessionVerifier, crypto_provider};
 
 use super::*;
@@ -56,7 +56,11 @@ fn start_server(response: Vec<u8>) -> ServerAddress {
 
 /// Builds a response with an attribute certificate for Alice.
 fn build_issued_response() -> Vec<u8> {
-    let signer = AttributeCertificateSigner::new(read_test_file("pki/host.cert.pem").as_bytes(), read_test_file("pki/host.key.pem").as_bytes()).unwrap();
+    let signer = AttributeCertificateSigner::new(
+        read_test_file("pki/host.cert.pem").as_bytes(),
+        read_test_file("pki/host.key.pem").as_bytes(),
+    )
+    .unwrap();
     let ca_store =
         TrustedCas::load(Path::new(&format!("{DATA}/pki/certificates")), ExpiredCrlPolicy::Reject, now()).unwrap();
     let alice = ca_store.validate_client(&[read_certificate("pki/user.cert.pem")], now()).unwrap();
@@ -101,8 +105,10 @@ fn valid_attribute_certificate_is_written_to_a_proxy() {
     let report = check(&build_args(start_server(build_issued_response()), dir.path(), "user")).unwrap();
     assert_eq!(report.findings, Vec::<String>::new());
     let output = report.to_json();
-    let warnings =
-        ["short", "dCache ignores /test.vo, since it is no long FQAN: `woadctl voms set test.vo --short-fqans false`"];
+    let warnings = [
+        "short",
+        "dCache ignores /test.vo, because it is not a long FQAN: `woadctl voms set test.vo --short-fqans false`",
+    ];
     assert!(report.warnings.ends_with(&warnings.map(str::to_owned)), "{:?}", report.warnings);
     assert_eq!(output.pointer("/certificate/fqans/0"), Some(&"/test.vo/Role=pilot".into()));
     assert_eq!(output.pointer("/person"), Some(&"/C=IT/O=Test Grid/CN=Alice Example".into()));
@@ -131,17 +137,17 @@ fn problems_are_reported_and_no_proxy_is_written() {
         (
             build_issued_response(),
             format!(
-                "sites refuse the attribute certificate: the file test.vo/voms.test.example.lsc is missing: write it into the vomsdir folder, with these lines:\n{LSC}"
+                "sites reject the attribute certificate: the file test.vo/voms.test.example.lsc is missing: create it in the vomsdir directory with these lines:\n{LSC}"
             ),
         ),
         (
             rejection.to_vec(),
-            "the server refuses: User unknown; is the certificate linked to a member (`woadctl user certificate add`)?"
+            "the server rejected the request: User unknown; is the certificate linked to a member (`woadctl user certificate add`)?"
                 .to_owned(),
         ),
         (
             b"HTTP/1.1 404 Not Found\r\n\r\n".to_vec(),
-            "the server doesn't answer as a VOMS server: \"HTTP/1.1 404 Not Found\"; is this its port?".to_owned(),
+            "the response is not from a VOMS server: \"HTTP/1.1 404 Not Found\"; is the port correct?".to_owned(),
         ),
     ] {
         let report = check(&build_args(start_server(response), dir.path(), "user")).unwrap();
@@ -155,7 +161,8 @@ fn lsc_path_from_server_cannot_escape_the_directory() {
     let dir = tempfile::tempdir().unwrap();
     fs::create_dir(dir.path().join("vomsdir")).unwrap();
     fs::write(dir.path().join("secret.lsc"), "x").unwrap();
-    let args = build_args(ServerAddress { host: "unused.example".to_owned(), port: 1 }, &dir.path().join("vomsdir"), "user");
+    let args =
+        build_args(ServerAddress { host: "unused.example".to_owned(), port: 1 }, &dir.path().join("vomsdir"), "user");
     for (vo, host) in [("..", "secret"), ("../vomsdir/..", "secret"), (".", "../secret"), ("", "secret")] {
         assert_eq!(read_lsc(&args, vo, host), None, "{vo} {host}");
     }

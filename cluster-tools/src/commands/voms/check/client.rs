@@ -70,16 +70,23 @@ pub(super) struct ServerExchange {
 
 /// Connects, presents the client certificate and sends the request. The server's certificate is returned without
 /// validation, so that the caller can report every problem with it.
-pub(super) fn send_request(server: &ServerAddress, credential: &GridCredential, target: &str) -> Result<ServerExchange, CliError> {
+pub(super) fn send_request(
+    server: &ServerAddress,
+    credential: &GridCredential,
+    target: &str,
+) -> Result<ServerExchange, CliError> {
     let unreachable = |reason: String| CliError::Unreachable { endpoint: server.to_string(), reason };
     let map_io_error = |error: io::Error| unreachable(crate::error::describe_io_error(&error));
     let addresses = (server.host.as_str(), server.port).to_socket_addrs().map_err(map_io_error)?;
     let name = ServerName::try_from(server.host.clone()).map_err(|error| unreachable(error.to_string()))?;
-    let config =
-        build_tls_config(credential).map_err(|error| CliError::Usage(format!("the certificate can't be used for TLS client authentication: {error}")))?;
-    let tls = connect_to_first_responsive(addresses, &name, &Arc::new(config), CONNECT_TIMEOUT).map_err(map_io_error)?;
+    let config = build_tls_config(credential).map_err(|error| {
+        CliError::Usage(format!("the certificate can't be used for TLS client authentication: {error}"))
+    })?;
+    let tls =
+        connect_to_first_responsive(addresses, &name, &Arc::new(config), CONNECT_TIMEOUT).map_err(map_io_error)?;
     tls.sock.set_read_timeout(Some(IO_TIMEOUT)).map_err(map_io_error)?;
-    let request = format!("GET {target} HTTP/1.1\r\nHost: {server}\r\nUser-Agent: woadctl\r\nConnection: close\r\n\r\n");
+    let request =
+        format!("GET {target} HTTP/1.1\r\nHost: {server}\r\nUser-Agent: woadctl\r\nConnection: close\r\n\r\n");
     Ok(exchange_over_tls(tls, &request))
 }
 
@@ -121,7 +128,8 @@ fn start_handshake(address: SocketAddr, connection: &mut ClientConnection, timeo
 
 fn exchange_over_tls(mut tls: StreamOwned<ClientConnection, TcpStream>, request: &str) -> ServerExchange {
     let mut response = Vec::new();
-    let result = tls.write_all(request.as_bytes()).and_then(|()| (&mut tls).take(MAX_RESPONSE_BYTES).read_to_end(&mut response));
+    let result =
+        tls.write_all(request.as_bytes()).and_then(|()| (&mut tls).take(MAX_RESPONSE_BYTES).read_to_end(&mut response));
     let chain = tls.conn.peer_certificates().unwrap_or_default().iter().map(|der| der.clone().into_owned()).collect();
     let response = match result {
         // Some servers close the connection without a TLS `close_notify`.
@@ -197,7 +205,8 @@ mod tests {
         });
         let provider = Arc::new(woad_grid_certificates::crypto_provider());
         let config = ClientConfig::builder_with_provider(Arc::clone(&provider)).with_safe_default_protocol_versions();
-        let config = config.unwrap().dangerous().with_custom_certificate_verifier(Arc::new(SignatureOnlyVerifier(provider)));
+        let config =
+            config.unwrap().dangerous().with_custom_certificate_verifier(Arc::new(SignatureOnlyVerifier(provider)));
         let (config, name) = (Arc::new(config.with_no_client_auth()), ServerName::try_from("voms.example").unwrap());
         let timeout = Duration::from_millis(200);
         let reached = connect_to_first_responsive([first, second], &name, &config, timeout).unwrap();

@@ -73,7 +73,9 @@ impl CredentialArgs {
             self.cert.clone().zip(self.key.clone()).map(from_variable(None)),
             self.proxy.clone().map(same_file).map(from_variable(None)),
             path_from_env("X509_USER_PROXY").map(same_file).map(from_variable(Some("X509_USER_PROXY"))),
-            path_from_env("X509_USER_CERT").zip(path_from_env("X509_USER_KEY")).map(from_variable(Some("X509_USER_CERT"))),
+            path_from_env("X509_USER_CERT")
+                .zip(path_from_env("X509_USER_KEY"))
+                .map(from_variable(Some("X509_USER_CERT"))),
             default_proxy.exists().then(|| same_file(default_proxy)).map(from_variable(None)),
             Some((dir.join("usercert.pem"), dir.join("userkey.pem")))
                 .filter(|(certificate, _)| certificate.exists())

@@ -1,10 +1,10 @@
 //! `woadctl voms check HOST`: requests an attribute certificate as a client does, then verifies it as a site does.
 
-mod response;
+mod client;
 mod credential;
 mod proxy;
 mod report;
-mod client;
+mod response;
 
 use std::path::PathBuf;
 use std::time::SystemTime;
@@ -13,14 +13,14 @@ use clap::Args;
 use rustls::client::verify_server_name;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
-use woad_attribute_certificates::{AttributeCertificate, VomsLibrary, SiteContext, SiteVerificationError};
-use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy, ValidatedChain};
+use woad_attribute_certificates::{AttributeCertificate, SiteContext, SiteVerificationError, VomsLibrary};
+use woad_grid_certificates::{ExpiredCrlPolicy, TrustedCas, ValidatedChain};
 
-use self::response::VomsResponse;
-use self::credential::GridCredential;
-pub(crate) use self::credential::CredentialArgs;
-use self::report::CheckReport;
 pub(crate) use self::client::ServerAddress;
+pub(crate) use self::credential::CredentialArgs;
+use self::credential::GridCredential;
+use self::report::CheckReport;
+use self::response::VomsResponse;
 use super::OperatorContext;
 use crate::error::CliError;
 
@@ -40,7 +40,7 @@ pub(crate) struct CheckVomsArgs {
     /// Directory with the certificates and revocation lists of the CAs that clients and sites trust.
     #[arg(
         long,
-        value_name = "FOLDER",
+        value_name = "DIR",
         env = "X509_CERT_DIR",
         hide_env_values = true,
         default_value = "/etc/grid-security/certificates"
@@ -49,7 +49,7 @@ pub(crate) struct CheckVomsArgs {
     /// Directory in which sites keep a .lsc file for each VO's server.
     #[arg(
         long,
-        value_name = "FOLDER",
+        value_name = "DIR",
         env = "X509_VOMS_DIR",
         hide_env_values = true,
         default_value = "/etc/grid-security/vomsdir"
@@ -109,7 +109,9 @@ fn check(args: &CheckVomsArgs) -> Result<CheckReport, CliError> {
         }
         Err(rejection) => report.add_finding(format!("your certificate: {rejection}")),
     }
-    let Some(der) = request_attribute_certificate(args, &credential, &ca_store, now, &mut report)? else { return Ok(report) };
+    let Some(der) = request_attribute_certificate(args, &credential, &ca_store, now, &mut report)? else {
+        return Ok(report);
+    };
     if let Ok(user) = &user {
         verify_attribute_certificate(args, &der, user, &ca_store, now, &mut report);
     }
@@ -142,7 +144,8 @@ fn request_attribute_certificate(
         }
         Ok(VomsResponse::Rejected { code, message }) => report.add_finding(format_server_error(&code, &message)),
         Ok(VomsResponse::Unrecognised(first_line)) => {
-            report.add_finding(format!("the response is not from a VOMS server: \"{first_line}\"; is the port correct?"));
+            report
+                .add_finding(format!("the response is not from a VOMS server: \"{first_line}\"; is the port correct?"));
         }
         Err(error) => report.add_finding(format!("the connection closed before a response was received: {error}")),
     }
@@ -178,7 +181,10 @@ fn validate_server_certificate(
     if let Some((name, parsed)) = name.zip(parsed)
         && verify_server_name(&parsed, &name).is_err()
     {
-        report.add_finding(format!("the server's TLS certificate is not valid for {}: Java clients reject it", server.host));
+        report.add_finding(format!(
+            "the server's TLS certificate is not valid for {}: Java clients reject it",
+            server.host
+        ));
     }
 }
 
@@ -202,7 +208,10 @@ fn verify_attribute_certificate(
     match (find_errors(VomsLibrary::Cpp), find_errors(VomsLibrary::Java)) {
         (Ok(cpp), Ok(java)) => {
             for error in cpp.iter().chain(java.iter().filter(|error| !cpp.contains(error))) {
-                report.add_finding(format!("{} reject the attribute certificate: {error}", affected_sites(error, &cpp, &java)));
+                report.add_finding(format!(
+                    "{} reject the attribute certificate: {error}",
+                    affected_sites(error, &cpp, &java)
+                ));
             }
         }
         _ => report.add_finding("the signer's certificate in the attribute certificate can't be read".to_owned()),
@@ -223,7 +232,11 @@ fn verify_attribute_certificate(
 }
 
 /// Describes the sites whose software reports this error.
-fn affected_sites(error: &SiteVerificationError, cpp: &[SiteVerificationError], java: &[SiteVerificationError]) -> &'static str {
+fn affected_sites(
+    error: &SiteVerificationError,
+    cpp: &[SiteVerificationError],
+    java: &[SiteVerificationError],
+) -> &'static str {
     match (cpp.contains(error), java.contains(error)) {
         (true, false) => "sites with C++ software (XRootD, HTCondor)",
         (false, true) => "sites with Java software (dCache, StoRM)",

@@ -5,7 +5,9 @@ use std::path::Path;
 use aws_lc_rs::rand::fill;
 use rustls::SignatureScheme;
 use rustls::pki_types::UnixTime;
-use woad_attribute_certificates::{ProxySignatureAlgorithm, AttributeCertificate, SigningKeyError, ProxyCertificate, SerialNumber, SigningKey, to_pem};
+use woad_attribute_certificates::{
+    AttributeCertificate, ProxyCertificate, ProxySignatureAlgorithm, SerialNumber, SigningKey, SigningKeyError, to_pem,
+};
 use zeroize::Zeroizing;
 
 use super::credential::GridCredential;
@@ -17,7 +19,8 @@ const CLOCK_SKEW_SECONDS: i64 = 300;
 
 /// Writes a new file, mode 0600, with a proxy that expires together with the attribute certificate.
 pub(super) fn write(path: &Path, credential: &GridCredential, der: &[u8], now: UnixTime) -> Result<(), CliError> {
-    let text = build_pem(credential, der, now).map_err(|reason| CliError::Usage(format!("cannot create a proxy: {reason}")))?;
+    let text = build_pem(credential, der, now)
+        .map_err(|reason| CliError::Usage(format!("cannot create a proxy: {reason}")))?;
     private_file::write(path, &text).map_err(|source| CliError::File { path: path.to_owned(), source })
 }
 
@@ -33,7 +36,7 @@ fn build_pem(credential: &GridCredential, der: &[u8], now: UnixTime) -> Result<Z
         attribute_certificates: &[der],
         serial: SerialNumber::from_random(random),
         not_before: i64::try_from(now.as_secs()).unwrap_or_default() - CLOCK_SKEW_SECONDS,
-        not_after: not_after,
+        not_after,
     };
     let issuer = woad_grid_certificates::crypto_provider().key_provider.load_private_key(credential.key.clone_key());
     let schemes = [SignatureScheme::RSA_PKCS1_SHA256, SignatureScheme::ECDSA_NISTP256_SHA256];

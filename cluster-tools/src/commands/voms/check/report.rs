@@ -50,7 +50,11 @@ impl CheckReport {
             signer: X500Name::from_der(certificate.issuer).map(|name| name.to_openssl()).unwrap_or_default(),
             valid_seconds: u64::try_from(certificate.not_after - now).unwrap_or_default(),
             fqans: certificate.fqans.iter().map(|fqan| sanitise_text(fqan)).collect(),
-            attributes: certificate.attributes.iter().map(|entry| (sanitise_text(&entry.name), sanitise_text(&entry.value))).collect(),
+            attributes: certificate
+                .attributes
+                .iter()
+                .map(|entry| (sanitise_text(&entry.name), sanitise_text(&entry.value)))
+                .collect(),
         });
     }
 
@@ -73,10 +77,10 @@ impl fmt::Display for CheckReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "server     {}", self.server)?;
         if let Some(origin) = &self.credential_origin {
-            writeln!(f, "shown      {origin}")?;
+            writeln!(f, "presented  {origin}")?;
         }
         if let Some(user) = &self.user {
-            writeln!(f, "person     {user}")?;
+            writeln!(f, "user       {user}")?;
         }
         if let Some(certificate) = &self.certificate {
             writeln!(f, "VO         {}, signed by {}", certificate.vo, certificate.signer)?;
@@ -97,6 +101,10 @@ impl fmt::Display for CheckReport {
         if let Some(file) = &self.proxy {
             writeln!(f, "proxy      {file}")?;
         }
-        if self.findings.is_empty() { writeln!(f, "sites with C++ and with Java software accept the certificate") } else { Ok(()) }
+        if self.findings.is_empty() {
+            writeln!(f, "sites with C++ and with Java software accept the certificate")
+        } else {
+            Ok(())
+        }
     }
 }

@@ -20,7 +20,8 @@ pub(super) enum VomsResponse {
 impl VomsResponse {
     pub(super) fn parse(bytes: &[u8]) -> Self {
         let text = String::from_utf8_lossy(bytes);
-        let unrecognised = || Self::Unrecognised(sanitise_text(text.lines().next().unwrap_or_default()).chars().take(80).collect());
+        let unrecognised =
+            || Self::Unrecognised(sanitise_text(text.lines().next().unwrap_or_default()).chars().take(80).collect());
         let Some((_, body)) = text.split_once("\r\n\r\n") else { return unrecognised() };
         if let Some(message) = find_elements(body, "message").next() {
             let code = find_elements(body, "code").chain(find_elements(body, "number")).next().unwrap_or_default();
@@ -28,9 +29,10 @@ impl VomsResponse {
         }
         let ac: Option<String> = find_elements(body, "ac").next().map(|ac| ac.split_whitespace().collect());
         match ac.and_then(|ac| BASE64_STANDARD.decode(ac).ok()) {
-            Some(der) => {
-                Self::Certificate { der, warnings: find_elements(body, "warning").map(|text| sanitise_text(&text)).collect() }
-            }
+            Some(der) => Self::Certificate {
+                der,
+                warnings: find_elements(body, "warning").map(|text| sanitise_text(&text)).collect(),
+            },
             None => unrecognised(),
         }
     }

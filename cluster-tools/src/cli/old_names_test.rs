@@ -1,0 +1,97 @@
+//! Checks that the names from earlier releases keep their meaning.
+
+use std::ffi::{OsStr, OsString};
+
+use clap::{ArgMatches, Command};
+
+use super::realm_arg::match_args;
+use super::tree::build_command;
+
+/// Command lines with an alias, each with the same line in the current words.
+const ALIASES: &[(&str, &str)] = &[
+    ("idm list vo", "source list vo"),
+    ("identity-managers list vo", "source list vo"),
+    ("idm people vo corp", "source users vo corp"),
+    ("idm preview vo corp --person alice", "source preview vo corp --user alice"),
+    ("receiver list vo", "subscription list vo"),
+    ("receiver on vo crm", "subscription enable vo crm"),
+    ("receiver off vo crm", "subscription disable vo crm"),
+    ("receiver refused vo crm", "subscription rejections vo crm"),
+    ("letter set vo invitation --file f", "email-template update vo invitation --file f"),
+    ("mail list", "email list"),
+    ("mails list", "email list"),
+    ("rules show vo", "aup show vo"),
+    ("rule show vo", "aup show vo"),
+    ("rules remove vo", "aup delete vo"),
+    ("rules rm vo", "aup delete vo"),
+    ("invite refuse vo 1", "invitation reject vo 1"),
+    ("invite withdraw vo 1", "invitation revoke vo 1"),
+    (
+        "rehearse --old https://a.example --requests r --client-id c --client-secret-file s",
+        "compare --old https://a.example --requests r --client-id c --client-secret-file s",
+    ),
+    ("app-policy save vo wiki --file f", "app-policy update vo wiki --file f"),
+    ("app-policy create vo wiki --file f", "app-policy update vo wiki --file f"),
+    (
+        "app-policy save vo wiki --only --dry-run --questions q",
+        "app-policy update vo wiki --only --dry-run --requests q",
+    ),
+    ("registration refuse vo lena --reason r", "registration reject vo lena --reason r"),
+    ("group request refuse vo 1 --reason r", "group request reject vo 1 --reason r"),
+    ("app-role turn-down vo a --user u", "app-role reject vo a --user u"),
+    ("app-role withdraw vo a --user u", "app-role revoke vo a --user u"),
+    ("user withdraw vo alice reader", "user revoke vo alice reader"),
+    ("role withdraw vo auditor --user u", "role revoke vo auditor --user u"),
+    ("review withdraw vo 2 --user u", "review revoke vo 2 --user u"),
+    ("key withdraw vo k", "key revoke vo k"),
+    ("lifecycle go-on vo", "lifecycle approve vo"),
+    ("lifecycle spare vo --user u", "lifecycle exempt vo --user u"),
+    ("organisation set vo g --name n --identity-manager s", "organisation set vo g --name n --source s"),
+    ("organisation delete vo g --keep-identity-manager", "organisation delete vo g --keep-source"),
+    (
+        "backup extract --bundle b --group g --out f --deleted-people",
+        "backup extract --bundle b --group g --out f --deleted-users",
+    ),
+    ("policy update vo 2 --everybody", "policy update vo 2 --all-users"),
+    ("client update vo c --approved-for-everybody", "client update vo c --approved-for-all-users"),
+    (
+        "review create vo --name n --group g --ends 2099-03-31 --withdraw-unanswered",
+        "review create vo --name n --group g --ends 2099-03-31 --revoke-unanswered",
+    ),
+    ("client rotate-secret vo c --end-tokens", "client rotate-secret vo c --revoke-tokens"),
+    ("user sessions vo alice --end s", "user sessions vo alice --terminate s"),
+    ("user sessions vo alice --end-all", "user sessions vo alice --terminate-all"),
+    ("key rotate vo --alg RS256 --at-once", "key rotate vo --alg RS256 --immediately"),
+    ("token create join --reader", "token create join --read-replica"),
+    ("upgrade run --patience 1m", "upgrade run --timeout 1m"),
+    ("application list vo", "client list vo"),
+];
+
+/// Command lines of superseded commands, each with the hidden command that still runs it.
+const HIDDEN_COMMANDS: &[(&str, [&str; 2])] = &[
+    ("receiver set vo crm --to https://a.example", ["subscription", "set"]),
+    ("rules set vo --page https://a.example", ["aup", "set"]),
+    ("app-role set vo wiki/editor", ["app-role", "set"]),
+    ("organisation set vo acme --name Acme", ["organisation", "set"]),
+    ("exchange permit vo", ["exchange", "permit"]),
+    ("exchange deny vo", ["exchange", "deny"]),
+];
+
+fn match_line(root: &Command, line: &str) -> ArgMatches {
+    let argv = ["woadctl"].into_iter().chain(line.split(' ')).map(OsString::from).collect();
+    match_args(root, argv, Some(OsStr::new("default"))).unwrap_or_else(|error| panic!("{line}: {error}")).matches
+}
+
+#[test]
+fn old_spellings_are_aliases_or_hidden_commands() {
+    let root = build_command();
+    for (old, new) in ALIASES {
+        assert_eq!(match_line(&root, old), match_line(&root, new), "{old}");
+    }
+    for (old, [noun, verb]) in HIDDEN_COMMANDS {
+        let matches = match_line(&root, old);
+        let (name, inner) = matches.subcommand().unwrap();
+        assert_eq!((name, inner.subcommand_name()), (*noun, Some(*verb)), "{old}");
+        assert!(root.find_subcommand(noun).unwrap().find_subcommand(verb).unwrap().is_hide_set(), "{old}");
+    }
+}
