@@ -104,12 +104,12 @@ impl ClusterClock {
         let held = stamp <= state.floor();
         let stamp = stamp.max(state.floor());
         state.leader_time = stamp;
-        let own = self.extrapolate(&state);
+        let local_time = self.extrapolate(&state);
         let boot = self.env.boot_time();
         let max_lead = if held { MAX_LEAD_WHILE_HELD_MS } else { MAX_LEAD_MS };
-        if stamp > own {
+        if stamp > local_time {
             (state.base, state.at) = (stamp, boot);
-        } else if own > add_duration(stamp, boot.saturating_sub(requested_at.at)).plus_ms(max_lead) {
+        } else if local_time > add_duration(stamp, boot.saturating_sub(requested_at.at)).plus_ms(max_lead) {
             (state.base, state.at) = (stamp, requested_at.at);
         }
     }

@@ -83,10 +83,10 @@ fn snapshots_and_proposals_match_golden_bytes() {
     assert_eq!(hex(&trailer), "080310021a02aabb");
     let chunk = proto::SnapshotChunk { part: Some(proto::snapshot_chunk::Part::Trailer(trailer)) };
     assert_eq!(hex(&chunk), "1a08080310021a02aabb");
-    let proposal = proto::Proposal { entry: b"e".to_vec(), again: true };
+    let proposal = proto::Proposal { entry: b"e".to_vec(), is_resend: true };
     assert_eq!(hex(&proto::ProposeBatch { proposals: vec![proposal] }), "0a050a01651001");
     let error =
-        proto::Refusal { attempt: b"a".to_vec(), kind: proto::RefusalKind::RefusalDiscarded as i32, stamp_ms: 300 };
+        proto::Rejection { attempt: b"a".to_vec(), kind: proto::RejectionKind::RefusalDiscarded as i32, stamp_ms: 300 };
     assert_eq!(hex(&error), "0a0161100818ac02");
 }
 

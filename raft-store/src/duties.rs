@@ -232,14 +232,14 @@ impl BackgroundTasks {
         let last = metrics.last_log_index.unwrap_or_default();
         let matched = metrics.replication.unwrap_or_default();
         for node in list_nodes(&view).ok()? {
-            let known = config.membership().get_node(&node.id);
-            let is_member = known.is_some();
+            let recorded = config.membership().get_node(&node.id);
+            let is_member = recorded.is_some();
             let is_voter = config.voter_ids().any(|id| id == node.id);
             match node.state {
                 NodeState::Removed if node.id == self.cluster.node => return Some(MembershipStep::TransferLeadership),
                 NodeState::Removed if is_member => return Some(MembershipStep::Remove(node.id)),
                 NodeState::Removed => {}
-                _ if known.is_some_and(|known| known.address != node.address) => {
+                _ if recorded.is_some_and(|recorded| recorded.address != node.address) => {
                     return Some(MembershipStep::UpdateAddress(node.id, node.address));
                 }
                 _ if !is_member => return Some(MembershipStep::AddLearner(node.id, node.address)),

@@ -1,4 +1,4 @@
-//! The store's clocks and randomness behind one trait, so that the simulation can replace them (docs/store.md, rule
+//! The store's clocks and randomness behind one trait, so that the simulation can replace them (docs/internals/store.md, rule
 //! 16).
 
 use std::fmt;

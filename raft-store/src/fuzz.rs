@@ -51,7 +51,7 @@ pub fn peer_message(kind: u8, bytes: &[u8]) -> Option<Vec<u8>> {
         }
         4 => Some(try_decode::<proto::AppendResponse>(bytes)?.encode_to_vec()),
         5 => Some(try_decode::<proto::ProposeBatch>(bytes)?.encode_to_vec()),
-        6 => Some(try_decode::<proto::ProposeAnswer>(bytes)?.encode_to_vec()),
+        6 => Some(try_decode::<proto::ProposeResponse>(bytes)?.encode_to_vec()),
         7 => Some(try_decode::<proto::HelloRequest>(bytes)?.encode_to_vec()),
         8 => Some(try_decode::<proto::JoinRequest>(bytes)?.encode_to_vec()),
         _ => {

@@ -1,7 +1,7 @@
 //! The replicated, transactional store: raft-store-core on RocksDB and openraft, with nodes communicating over gRPC
 //! with mutual TLS. It contains no identity logic.
 //!
-//! `docs/store.md` lists its guarantees; module documentation cites those rules by number.
+//! `docs/internals/store.md` lists its guarantees; module documentation cites those rules by number.
 
 mod agreement;
 pub mod backup;

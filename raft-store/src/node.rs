@@ -34,9 +34,6 @@ use crate::machine::Raft;
 use crate::metrics::{PeerFailureCounter, StoreCollector, StoreMetrics};
 use crate::origin::FreshnessTracker;
 
-/// Maximum age of the last contact with a quorum for the node to count as ready.
-const MAX_QUORUM_AGE: std::time::Duration = std::time::Duration::from_millis(1_500);
-
 /// A running member of a cluster.
 pub struct Node {
     pub(crate) raft: Raft,
@@ -109,13 +106,6 @@ impl Node {
     /// Waits until a fatal error has taken this node out of service.
     pub async fn wait_for_fatal_error(&self) -> FatalError {
         self.cluster.shared.database.fatal_errors.wait().await
-    }
-
-    /// Returns the limits for a node to count as ready: the maximum age of the last contact with a quorum, and the
-    /// maximum clock offset in ms.
-    #[must_use]
-    pub const fn readiness_limits() -> (std::time::Duration, i64) {
-        (MAX_QUORUM_AGE, raft_store_core::health::MAX_CLOCK_OFFSET_MS)
     }
 
     /// Returns this replica's applied index and a SHA-256 digest of its whole state, including retained outcomes. If

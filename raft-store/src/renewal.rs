@@ -7,14 +7,13 @@
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use raft_store_core::{Timestamp, View};
+use raft_store_core::{DAY_MS, Timestamp, View};
 
 use crate::cluster::NodeFiles;
 use crate::env::SharedEnv;
 use crate::machine::SharedState;
 use crate::trust::{CaPin, KeyringSealer, NodeIdentity, NodeKey, PeerAddress, PeerIdentity, PeerTls, ca, rotation};
 
-const DAY_MS: u64 = 24 * 3600 * 1000;
 /// The remaining lifetimes at which a failed renewal is logged, with increasing severity.
 const WARNING_THRESHOLDS_MS: [u64; 4] = [30 * DAY_MS, 14 * DAY_MS, 3 * DAY_MS, 0];
 

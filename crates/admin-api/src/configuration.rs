@@ -31,7 +31,7 @@ pub type ItemFields = Map<String, Value>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "ConfigurationSection")]
-#[expect(missing_docs, reason = "each variant is described in docs/configuration-as-code.md")]
+#[expect(missing_docs, reason = "each variant is described in docs/administer/configuration-as-code.md")]
 pub enum ConfigSection {
     Realm,
     Groups,

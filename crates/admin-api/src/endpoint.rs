@@ -65,7 +65,7 @@ pub struct Endpoint<B = EmptyBody> {
     pub body: BodyRequirement,
     /// The accepted query parameters.
     pub query: &'static [&'static str],
-    pub(crate) of: PhantomData<fn() -> B>,
+    pub(crate) body_type: PhantomData<fn() -> B>,
 }
 
 /// Declares operations. Each starts with its summary, which must be a single doc comment line. Then follow its method
@@ -82,7 +82,7 @@ macro_rules! endpoints {
             summary: $summary.trim_ascii(),
             body: $crate::endpoint::endpoints!(@need $($need)?),
             query: &[$($($query),+)?],
-            of: std::marker::PhantomData,
+            body_type: std::marker::PhantomData,
         };
     )*};
     (@need) => { $crate::BodyRequirement::None };

@@ -4,6 +4,8 @@ use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::str::FromStr;
 
+use ipnet::IpNet;
+
 /// The address block that one customer usually controls: an IPv4 address, or an IPv6 /64, within which new addresses
 /// are free.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -39,26 +41,13 @@ impl fmt::Display for SourceAddress {
 
 /// An IP address or a network in CIDR notation, such as `10.0.0.7` or `10.0.0.0/24`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct IpNetwork {
-    address: IpAddr,
-    prefix: u8,
-}
+pub struct IpNetwork(IpNet);
 
 impl IpNetwork {
     /// Returns whether the address is in the network. An IPv4 address seen through an IPv6 socket is treated as IPv4.
     #[must_use]
     pub fn contains(&self, address: IpAddr) -> bool {
-        match (self.address, address.to_canonical()) {
-            (IpAddr::V4(network), IpAddr::V4(address)) => {
-                let mask = u32::MAX.checked_shl(32 - u32::from(self.prefix)).unwrap_or(0);
-                network.to_bits() & mask == address.to_bits() & mask
-            }
-            (IpAddr::V6(network), IpAddr::V6(address)) => {
-                let mask = u128::MAX.checked_shl(128 - u32::from(self.prefix)).unwrap_or(0);
-                network.to_bits() & mask == address.to_bits() & mask
-            }
-            _ => false,
-        }
+        self.0.contains(&address.to_canonical())
     }
 }
 
@@ -71,23 +60,17 @@ impl FromStr for IpNetwork {
         let address: IpAddr = address.parse().map_err(|_| invalid())?;
         let bits = if address.is_ipv4() { 32 } else { 128 };
         let prefix: u8 = prefix.map_or(Ok(bits), str::parse).map_err(|_| invalid())?;
-        if prefix > bits {
-            return Err(invalid());
-        }
         // IPv4-mapped addresses are compared as IPv4, so a mapped network that stayed in IPv6 form would not contain
         // its own addresses.
-        match (address, address.to_canonical()) {
-            (IpAddr::V6(_), mapped @ IpAddr::V4(_)) => {
-                Ok(Self { address: mapped, prefix: prefix.checked_sub(96).ok_or_else(invalid)? })
-            }
-            (address, _) => Ok(Self { address, prefix }),
-        }
+        let canonical = address.to_canonical();
+        let prefix = if canonical == address { prefix } else { prefix.checked_sub(96).ok_or_else(invalid)? };
+        IpNet::new(canonical, prefix).map(Self).map_err(|_| invalid())
     }
 }
 
 impl fmt::Display for IpNetwork {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.address, self.prefix)
+        self.0.fmt(f)
     }
 }
 

@@ -63,7 +63,7 @@ impl ConnectionTable {
     }
 
     pub(crate) fn mark_authenticated(&mut self, source: SourceAddress) {
-        self.authenticated.retain(|known| *known != source);
+        self.authenticated.retain(|existing| *existing != source);
         self.authenticated.push_back(source);
         if self.authenticated.len() > MAX_AUTHENTICATED_SOURCES {
             self.authenticated.pop_front();
@@ -120,8 +120,8 @@ impl ConnectionTable {
         self.dequeue(id);
         self.events += 1;
         let now = self.events;
-        if let Some(known) = self.connections.get_mut(&id) {
-            (known.state, known.since) = (state, now);
+        if let Some(connection) = self.connections.get_mut(&id) {
+            (connection.state, connection.since) = (state, now);
         }
         self.enqueue(id);
     }
@@ -129,14 +129,14 @@ impl ConnectionTable {
     /// Removes a connection and returns its last state, or `None` if it was already removed.
     pub(crate) fn remove(&mut self, id: u64) -> Option<ConnectionState> {
         self.dequeue(id);
-        let known = self.connections.remove(&id)?;
-        if let Some(group) = self.by_source.get_mut(&known.source) {
+        let connection = self.connections.remove(&id)?;
+        if let Some(group) = self.by_source.get_mut(&connection.source) {
             group.total -= 1;
             if group.total == 0 {
-                self.by_source.remove(&known.source);
+                self.by_source.remove(&connection.source);
             }
         }
-        Some(known.state)
+        Some(connection.state)
     }
 
     /// Adds a connection to the eviction queues.
@@ -149,10 +149,10 @@ impl ConnectionTable {
     }
 
     fn update_queues(&mut self, id: u64, add: bool) {
-        let Some(known) = self.connections.get(&id) else { return };
-        let (source, privileged, since) = (known.source, known.privileged, known.since);
+        let Some(connection) = self.connections.get(&id) else { return };
+        let (source, privileged, since) = (connection.source, connection.privileged, connection.since);
         let Some(group) = self.by_source.get_mut(&source) else { return };
-        match known.state {
+        match connection.state {
             ConnectionState::Fresh => {
                 let before = group.fresh.len();
                 let changed = if add { group.fresh.insert(id) } else { group.fresh.remove(&id) };
@@ -189,7 +189,7 @@ impl ConnectionTable {
 
     /// Returns whether all collections and counters are empty.
     pub(crate) fn is_empty(&self) -> bool {
-        let Self { connections: known, by_source: shares, fresh_by_source: heaviest, fresh, idle, .. } = self;
-        known.is_empty() && shares.is_empty() && heaviest.is_empty() && *fresh == 0 && idle.is_empty()
+        let Self { connections: table_entries, by_source: shares, fresh_by_source: heaviest, fresh, idle, .. } = self;
+        table_entries.is_empty() && shares.is_empty() && heaviest.is_empty() && *fresh == 0 && idle.is_empty()
     }
 }

@@ -172,7 +172,7 @@ impl RateLimiter {
             let Some(usage) = usages.get_mut(&key) else { continue };
             let narrow = |count: u64| u32::try_from(count).unwrap_or(u32::MAX);
             let counts = MinuteCounts { minute, current: narrow(now), previous: narrow(previous) };
-            usage.remote.retain(|(known, _)| *known != node);
+            usage.remote.retain(|(peer, _)| *peer != node);
             usage.remote.push((node, counts));
         }
     }

@@ -133,9 +133,13 @@ mod tests {
         let subject = X500Name::from_der(read.subject().as_raw()).unwrap().to_openssl();
         assert_eq!(subject, "/C=IT/O=Test Grid/CN=Alice Example/CN=85070591730234615865843651857942052864");
         // The proxy must not outlive Alice's own certificate.
-        let (_, own) = X509Certificate::from_der(&alice).unwrap();
-        assert_eq!((read.issuer(), read.validity().not_after), (own.subject(), own.validity().not_after));
-        let carried = read.extensions().iter().find(|one| one.oid.as_bytes() == id::CERTIFICATES_IN_PROXY).unwrap();
+        let (_, user_certificate) = X509Certificate::from_der(&alice).unwrap();
+        assert_eq!(
+            (read.issuer(), read.validity().not_after),
+            (user_certificate.subject(), user_certificate.validity().not_after)
+        );
+        let carried =
+            read.extensions().iter().find(|extension| extension.oid.as_bytes() == id::CERTIFICATES_IN_PROXY).unwrap();
         assert_eq!(crate::parse_proxy_extension(carried.value), Ok(vec![SAMPLE]));
         let public = aws_lc_rs::signature::UnparsedPublicKey::new(
             &aws_lc_rs::signature::RSA_PKCS1_2048_8192_SHA256,

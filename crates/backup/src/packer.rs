@@ -195,6 +195,6 @@ pub(crate) fn collect_recipients(key: &BackupKey, additional: &[AgeRecipient]) -
 
 impl fmt::Debug for BackupObject {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Object").field("name", &self.name).field("bytes", &self.bytes.len()).finish()
+        f.debug_struct("BackupObject").field("name", &self.name).field("bytes", &self.bytes.len()).finish()
     }
 }

@@ -32,12 +32,12 @@ pub enum SignedDocumentError {
     #[error("was modified: {0}")]
     Malformed(String),
     /// None of the available keys has the document's key ID.
-    #[error("was sealed with key {key}; the available keys are {known}")]
+    #[error("was sealed with key {key}; the available keys are {available}")]
     UnknownKey {
         /// The ID of the key that signed the document.
         key: String,
         /// The IDs of the available keys.
-        known: String,
+        available: String,
     },
     /// The signature is invalid.
     #[error("was modified: its signature is invalid")]
@@ -118,7 +118,7 @@ impl DocumentSignature {
         let key = keys.find(&self.key).ok_or_else(|| SignedDocumentError::UnknownKey {
             // Sanitise the key ID: it is not verified yet and may come from an attacker.
             key: self.key.chars().filter(char::is_ascii_alphanumeric).take(16).collect(),
-            known: keys.all().map(BackupKey::id).collect::<Vec<_>>().join(", "),
+            available: keys.all().map(BackupKey::id).collect::<Vec<_>>().join(", "),
         })?;
         let is_valid = key.has_signed(&self.kind.signed_message(&self.line), &self.bytes);
         is_valid.then_some(()).ok_or(SignedDocumentError::InvalidSignature)
@@ -127,6 +127,6 @@ impl DocumentSignature {
 
 impl fmt::Debug for DocumentSignature {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Signature").field("key", &self.key).finish_non_exhaustive()
+        f.debug_struct("DocumentSignature").field("key", &self.key).finish_non_exhaustive()
     }
 }

@@ -1,4 +1,6 @@
 //! The TLS integration: a client that presents a certificate must prove possession of its key.
+//!
+//! The signature checks differ from those of other verifiers, because they use the raw key instead of the certificate.
 
 use std::sync::Arc;
 

@@ -169,11 +169,11 @@ fn check_rsa_size(modulus: &[u8]) -> Option<UnusableKeyError> {
 
 /// Returns whether a `SubjectPublicKeyInfo` has this algorithm, given as the content of its first SEQUENCE.
 fn has_key_algorithm(info: &[u8], algorithm: &[u8]) -> bool {
-    let mut reader = crate::der::DerReader::new(info);
+    let mut reader = woad_der::DerReader::lenient(info);
     reader.read_sequence().and_then(|mut inner| inner.read_sequence()).is_ok_and(|found| found.rest() == algorithm)
 }
 
 /// Returns whether the content of an `AlgorithmIdentifier` starts with this OID.
 fn starts_with_oid(identifier: &[u8], object_id: &[u8]) -> bool {
-    crate::der::DerReader::new(identifier).read_any().is_ok_and(|first| first.content == object_id)
+    woad_der::DerReader::lenient(identifier).read_any().is_ok_and(|first| first.content == object_id)
 }

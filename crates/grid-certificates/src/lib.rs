@@ -11,7 +11,6 @@
 //! This crate knows nothing about HTTP, accounts, or the contents of the VOMS attributes in proxies.
 
 mod certificate;
-mod der;
 mod error;
 #[doc(hidden)]
 pub mod fuzz;

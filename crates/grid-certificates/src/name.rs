@@ -1,4 +1,7 @@
 //! Subject and issuer names: comparison and display.
+//!
+//! The `X500Name` of `woad-attribute-certificates` does not fit, because its keywords and escapes differ from the text
+//! that signing policies are matched against here.
 
 use std::char::decode_utf16;
 use std::fmt;

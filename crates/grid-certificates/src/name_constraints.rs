@@ -1,7 +1,7 @@
 //! Name constraints (RFC 5280 §4.2.1.10): the names for which a CA may issue certificates, as restricted by the CAs
 //! above it.
 
-use x509_parser::extensions::{GeneralName as Parsed, GeneralSubtree, NameConstraints};
+use x509_parser::extensions::{GeneralName as X509GeneralName, GeneralSubtree, NameConstraints};
 
 use crate::certificate::Certificate;
 use crate::name::{CertificateName, EMAIL};
@@ -26,18 +26,18 @@ pub(crate) struct SubtreeConstraints {
 }
 
 impl GeneralName {
-    pub(crate) fn new(name: &Parsed<'_>) -> Self {
+    pub(crate) fn new(name: &X509GeneralName<'_>) -> Self {
         match name {
-            Parsed::DirectoryName(name) => Self::Directory(CertificateName::from_x509(name)),
-            Parsed::RFC822Name(address) => Self::Email(address.to_ascii_lowercase()),
-            Parsed::DNSName(host) => Self::Host(host.to_ascii_lowercase()),
-            Parsed::IPAddress(address) => Self::IpAddress(address.to_vec()),
-            Parsed::OtherName(..) => Self::Other(0),
-            Parsed::X400Address(_) => Self::Other(3),
-            Parsed::EDIPartyName(_) => Self::Other(5),
-            Parsed::URI(_) => Self::Other(6),
-            Parsed::RegisteredID(_) => Self::Other(8),
-            Parsed::Invalid(tag, _) => Self::Other(tag.0),
+            X509GeneralName::DirectoryName(name) => Self::Directory(CertificateName::from_x509(name)),
+            X509GeneralName::RFC822Name(address) => Self::Email(address.to_ascii_lowercase()),
+            X509GeneralName::DNSName(host) => Self::Host(host.to_ascii_lowercase()),
+            X509GeneralName::IPAddress(address) => Self::IpAddress(address.to_vec()),
+            X509GeneralName::OtherName(..) => Self::Other(0),
+            X509GeneralName::X400Address(_) => Self::Other(3),
+            X509GeneralName::EDIPartyName(_) => Self::Other(5),
+            X509GeneralName::URI(_) => Self::Other(6),
+            X509GeneralName::RegisteredID(_) => Self::Other(8),
+            X509GeneralName::Invalid(tag, _) => Self::Other(tag.0),
         }
     }
 

@@ -1,9 +1,9 @@
 //! Proxy certificates (RFC 3820), which a user signs for a program that acts on their behalf.
 
+use woad_der::{DerError, DerReader, tag};
 use x509_parser::prelude::X509Extension;
 
 use crate::certificate::{Certificate, MalformedCertificateError};
-use crate::der::{DerError, DerReader, tag};
 use crate::error::{CertificateRole, CertificateValidationError, InvalidProxyError};
 use crate::limits::MAX_PROXIES;
 use crate::name::{COMMON_NAME, CertificateName};
@@ -51,11 +51,10 @@ impl ProxyCertInfo {
     }
 
     fn parse(critical: bool, value: &[u8]) -> Result<Self, DerError> {
-        let mut outer = DerReader::new(value);
+        let mut outer = DerReader::lenient(value);
         let mut inner = outer.read_sequence()?;
         outer.expect_end()?;
-        let path_length =
-            inner.read_optional(tag::INTEGER)?.map(|length| parse_path_length(length.content)).transpose()?;
+        let path_length = inner.read_optional(tag::INTEGER)?.map(parse_path_length).transpose()?;
         let mut policy = inner.read_sequence()?;
         inner.expect_end()?;
         let language = match policy.read_tagged(tag::OBJECT_ID)?.content {
@@ -72,7 +71,7 @@ impl ProxyCertInfo {
 
 /// Parses a path length. A value too large for `u64` means no limit.
 fn parse_path_length(content: &[u8]) -> Result<u64, DerError> {
-    match crate::der::normalize_integer(content) {
+    match woad_der::normalize_integer(content) {
         [] | [0x80..=0xff, ..] => Err(DerError),
         digits if digits.len() > 8 => Ok(u64::MAX),
         digits => Ok(digits.iter().fold(0, |number, digit| number << 8 | u64::from(*digit))),
@@ -82,7 +81,7 @@ fn parse_path_length(content: &[u8]) -> Result<u64, DerError> {
 /// Parses the attribute certificates that a VOMS client stored in this extension.
 pub(crate) fn parse_attribute_certificates(value: &[u8]) -> Result<Vec<Vec<u8>>, MalformedCertificateError> {
     let read = || {
-        let mut outer = DerReader::new(value);
+        let mut outer = DerReader::lenient(value);
         let mut certificates = outer.read_sequence()?.read_sequence()?;
         outer.expect_end()?;
         let mut found = Vec::new();
@@ -173,12 +172,12 @@ fn find_issuer<'c>(
             |(index, certificate): &(usize, &Certificate)| !below.contains(index) && !std::ptr::eq(*certificate, proxy);
         chain.iter().enumerate().filter(is_other)
     };
-    let mut refused = None;
+    let mut rejection = None;
     for (index, candidate) in others().filter(|(_, certificate)| proxy.has_issuer_name_of(certificate)) {
         match proxy.verify_signed_by(candidate) {
             Ok(()) => return Ok((index, candidate)),
             Err(error) => {
-                refused = Some(CertificateValidationError::from_signature_error(
+                rejection = Some(CertificateValidationError::from_signature_error(
                     CertificateRole::Proxy,
                     proxy,
                     candidate,
@@ -198,7 +197,7 @@ fn find_issuer<'c>(
             None => InvalidProxyError::IssuerNotSent { stated: proxy.issuer.clone() },
         }
     };
-    Err(refused
+    Err(rejection
         .unwrap_or_else(|| CertificateValidationError::InvalidProxy { subject: proxy.subject.clone(), cause: error() }))
 }
 

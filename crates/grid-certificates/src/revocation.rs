@@ -1,10 +1,10 @@
 //! Certificate revocation lists. Each is parsed and verified once, so a request only looks up a serial number.
 
+use woad_der::{DerError, DerReader, normalize_integer, tag};
 use x509_parser::prelude::{AlgorithmIdentifier, FromDer, X509Name};
 use x509_parser::time::ASN1Time;
 
 use crate::certificate::Certificate;
-use crate::der::{DerError, DerReader, normalize_integer, tag};
 use crate::key::{CertificateKey, SignedData};
 use crate::name::CertificateName;
 
@@ -46,10 +46,10 @@ impl RevocationList {
         der: &[u8],
         cas: impl Iterator<Item = &'c Certificate>,
     ) -> Result<Self, CrlLoadError> {
-        let mut outer = DerReader::new(der);
+        let mut outer = DerReader::lenient(der);
         let mut list = outer.read_sequence().map_err(|DerError| CrlLoadError::Unreadable)?;
         let signed = list.read_tagged(tag::SEQUENCE).map_err(|DerError| CrlLoadError::Unreadable)?;
-        let mut inner = DerReader::new(signed.content);
+        let mut inner = DerReader::lenient(signed.content);
         let issuer = read_issuer(&mut inner).map_err(|DerError| CrlLoadError::Unreadable)?;
         let invalid = |error| CrlLoadError::Invalid(issuer.clone(), error);
         let unreadable = |DerError| invalid("it cannot be parsed or is truncated");
@@ -67,11 +67,10 @@ impl RevocationList {
         let signer = signer.ok_or_else(|| invalid("it was not signed by the CA"))?.key.clone();
 
         let this_update = read_time(&mut inner).map_err(unreadable)?;
-        let has_next_update = matches!(inner.peek(), Some(tag::UTC_TIME | tag::GENERALIZED_TIME));
+        let has_next_update = matches!(inner.next_tag(), Some(tag::UTC_TIME | tag::GENERALIZED_TIME));
         let next_update = has_next_update.then(|| read_time(&mut inner)).transpose().map_err(unreadable)?;
         let entries = inner.read_optional(tag::SEQUENCE).map_err(unreadable)?;
-        let revoked =
-            entries.map_or(Ok(Some(Vec::new())), |entries| read_revoked_serials(DerReader::new(entries.content)));
+        let revoked = entries.map_or(Ok(Some(Vec::new())), |entries| read_revoked_serials(DerReader::lenient(entries)));
         let revoked = revoked.map_err(unreadable)?.ok_or_else(|| invalid("it covers certificates of other CAs"))?;
         if !is_complete(inner).map_err(unreadable)? {
             return Err(invalid("it covers only some certificates"));
@@ -121,7 +120,7 @@ fn read_revoked_serials(mut entries: DerReader<'_>) -> Result<Option<Vec<Box<[u8
         found.push(Box::from(normalize_integer(entry.read_tagged(tag::INTEGER)?.content)));
         entry.read_any()?;
         if let Some(extensions) = entry.read_optional(tag::SEQUENCE)? {
-            let mut extensions = DerReader::new(extensions.content);
+            let mut extensions = DerReader::lenient(extensions);
             while !extensions.is_empty() {
                 if read_extension(&mut extensions)?.critical {
                     return Ok(None);
@@ -142,7 +141,7 @@ struct CrlExtension<'a> {
 fn read_extension<'a>(extensions: &mut DerReader<'a>) -> Result<CrlExtension<'a>, DerError> {
     let mut item = extensions.read_sequence()?;
     let id = item.read_tagged(tag::OBJECT_ID)?.content;
-    let critical = item.read_optional(tag::BOOLEAN)?.is_some_and(|critical| critical.content != [0]);
+    let critical = item.read_optional(tag::BOOLEAN)?.is_some_and(|critical| critical != [0]);
     let value = item.read_tagged(tag::OCTET_STRING)?.content;
     Ok(CrlExtension { id, critical, value })
 }
@@ -150,12 +149,12 @@ fn read_extension<'a>(extensions: &mut DerReader<'a>) -> Result<CrlExtension<'a>
 /// Returns whether, according to its extensions, the list covers all certificates of its CA.
 fn is_complete(mut list: DerReader<'_>) -> Result<bool, DerError> {
     let Some(extensions) = list.read_optional(tag::CONTEXT_0)? else { return Ok(true) };
-    let mut extensions = DerReader::new(extensions.content).read_sequence()?;
+    let mut extensions = DerReader::lenient(extensions).read_sequence()?;
     while !extensions.is_empty() {
         let item = read_extension(&mut extensions)?;
         let covers_all = match item.id {
             DISTRIBUTION_POINT => {
-                let mut scope = DerReader::new(item.value).read_sequence()?;
+                let mut scope = DerReader::lenient(item.value).read_sequence()?;
                 let mut is_unrestricted = true;
                 while !scope.is_empty() {
                     // [0] gives the list's location and [1] restricts it to users and hosts. Both are acceptable here.

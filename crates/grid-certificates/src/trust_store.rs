@@ -103,6 +103,6 @@ mod tests {
 
         fs::remove_file(dir.path().join("ca.pem")).unwrap();
         assert!(trust.refresh(now).unwrap().is_some());
-        assert!(list().is_none(), "nobody is there whose signature it has");
+        assert!(list().is_none(), "no trusted CA signed it");
     }
 }

@@ -130,14 +130,14 @@ impl TrustedCas {
         let mut seen = vec![false; sent.len()];
         let mut pending = vec![vec![leaf]];
         // Keep the first error: the one closest to the end entity is the most informative.
-        let mut refused = None;
+        let mut first_error = None;
         while let Some(partial_path) = pending.pop() {
             let Some(last) = partial_path.last().copied() else { continue };
             let role = certificate_role(last, partial_path.len());
             match self.find_issuer(last) {
                 Ok(ca) => return Ok(CertificationPath { chain: partial_path, trusted_ca: ca }),
                 Err(Some((ca, error))) => {
-                    refused.get_or_insert_with(|| {
+                    first_error.get_or_insert_with(|| {
                         CertificateValidationError::from_signature_error(role, last, &ca.certificate, error)
                     });
                     // Only an installed CA may sign under its name, because users are identified by the name of their
@@ -161,14 +161,14 @@ impl TrustedCas {
                 *seen = true;
                 match result {
                     Ok(()) => pending.push(partial_path.iter().copied().chain([candidate]).collect()),
-                    Err(error) => refused = refused.or(Some(error)),
+                    Err(error) => first_error = first_error.or(Some(error)),
                 }
             }
-            if refused.is_none() && pending.is_empty() {
-                refused = Some(CertificateValidationError::UnknownCa(last.issuer.clone()));
+            if first_error.is_none() && pending.is_empty() {
+                first_error = Some(CertificateValidationError::UnknownCa(last.issuer.clone()));
             }
         }
-        Err(refused.unwrap_or_else(|| CertificateValidationError::UnknownCa(leaf.issuer.clone())))
+        Err(first_error.unwrap_or_else(|| CertificateValidationError::UnknownCa(leaf.issuer.clone())))
     }
 }
 
@@ -229,8 +229,8 @@ fn parse_chain(
             .map_err(|error| CertificateValidationError::Malformed { position: index + 1, cause: error })
         {
             Ok(certificate) => certificates.push(certificate),
-            Err(refused) if index == 0 => return Err(refused),
-            Err(refused) => unreadable = Some(refused),
+            Err(parse_error) if index == 0 => return Err(parse_error),
+            Err(parse_error) => unreadable = Some(parse_error),
         }
     }
     Ok((certificates, unreadable))

@@ -22,7 +22,7 @@ async fn internal_networks_are_reached_only_if_allowed() {
             other => panic!("{host}: {other:?}"),
         }
     }
-    assert_eq!(server.connections(), 0, "refused before a connection was made");
+    assert_eq!(server.connections(), 0, "rejected before connecting");
     let response = client_allowing(&server, &["127.0.0.0/8"])
         .get(RequestPurpose::ClientKeys, &server.url("localhost"), 100)
         .await
@@ -123,7 +123,8 @@ async fn each_purpose_has_its_own_slots() {
         });
     }
     let _webhooks = (silent.accept().await.unwrap(), silent.accept().await.unwrap());
-    let asked = tokio::spawn(async move { outgoing.get(RequestPurpose::ClientKeys, &url, 9).await.map(drop) });
+    let pending_request =
+        tokio::spawn(async move { outgoing.get(RequestPurpose::ClientKeys, &url, 9).await.map(drop) });
     let _keys = silent.accept().await.unwrap();
-    asked.abort();
+    pending_request.abort();
 }

@@ -138,14 +138,14 @@ async fn credentials_are_sent_only_to_a_verified_server() {
     const OPEN: ScriptedReplies = &[("EHLO", "250-test\r\n250 STARTTLS"), ("STARTTLS", "220 go on")];
     const SECURE: ScriptedReplies =
         &[("EHLO", "250-test\r\n250 AUTH PLAIN"), ("AUTH", "235 welcome"), (".", "250 kept")];
-    let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
-    let key = rustls_pki_types::PrivateKeyDer::Pkcs8(own.signing_key.serialize_der().into());
+    let self_signed = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+    let key = rustls_pki_types::PrivateKeyDer::Pkcs8(self_signed.signing_key.serialize_der().into());
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let tls = rustls::ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions().unwrap();
-    let tls = tls.with_no_client_auth().with_single_cert(vec![own.cert.der().clone()], key).unwrap();
+    let tls = tls.with_no_client_auth().with_single_cert(vec![self_signed.cert.der().clone()], key).unwrap();
     let tls = TlsAcceptor::from(Arc::new(tls));
     let file = tempfile::NamedTempFile::new().unwrap();
-    std::fs::write(file.path(), own.cert.pem()).unwrap();
+    std::fs::write(file.path(), self_signed.cert.pem()).unwrap();
 
     for (security, is_known) in [
         (SmtpTlsMode::Tls, true),

@@ -1,4 +1,7 @@
 //! TLS for a server that has pinned certificates or requires a client certificate.
+//!
+//! The signature checks are not shared with the verifiers of other crates, because they only call rustls, and a common
+//! crate would be longer than they are.
 
 use std::sync::Arc;
 

@@ -54,12 +54,12 @@ pub fn find_known(name_or_uri: &str) -> Option<&'static KnownAttribute> {
     let name = normalize(name_or_uri.strip_prefix("urn:mace:dir:attribute-def:").unwrap_or(name_or_uri));
     KNOWN_ATTRIBUTES
         .iter()
-        .find(|known| known.uri == name_or_uri)
-        .or_else(|| KNOWN_ATTRIBUTES.iter().find(|known| normalize(known.name) == name))
+        .find(|definition| definition.uri == name_or_uri)
+        .or_else(|| KNOWN_ATTRIBUTES.iter().find(|definition| normalize(definition.name) == name))
 }
 
 /// Returns the canonical key for an attribute: its URI if it is well known, otherwise the given name.
 #[must_use]
 pub fn canonical_uri(name_or_uri: &str) -> &str {
-    find_known(name_or_uri).map_or(name_or_uri, |known| known.uri)
+    find_known(name_or_uri).map_or(name_or_uri, |definition| definition.uri)
 }

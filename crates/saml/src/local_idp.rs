@@ -64,12 +64,12 @@ pub enum FailureStatus {
 }
 
 fn build_attribute((name, values): &(String, Vec<String>)) -> ElementBuilder {
-    let known = attribute::find_known(name).filter(|known| known.uri == name);
+    let definition = attribute::find_known(name).filter(|definition| definition.uri == name);
     let format = if name.contains(':') { "uri" } else { "basic" };
     ElementBuilder::new("saml:Attribute")
         .attribute("Name", name)
         .attribute("NameFormat", &format!("urn:oasis:names:tc:SAML:2.0:attrname-format:{format}"))
-        .attribute("FriendlyName", known.map_or("", |known| known.name))
+        .attribute("FriendlyName", definition.map_or("", |definition| definition.name))
         .children(values.iter().map(|value| ElementBuilder::new("saml:AttributeValue").text(value)))
 }
 

@@ -68,11 +68,11 @@ impl LocalSp<'_> {
         let keys = ["signing", "encryption"]
             .into_iter()
             .flat_map(|purpose| self.keys.certificates().map(move |der| build_key_descriptor(purpose, der)));
-        let requested = attributes.iter().map(|known| {
+        let requested = attributes.iter().map(|definition| {
             ElementBuilder::new("md:RequestedAttribute")
-                .attribute("Name", known.uri)
+                .attribute("Name", definition.uri)
                 .attribute("NameFormat", "urn:oasis:names:tc:SAML:2.0:attrname-format:uri")
-                .attribute("FriendlyName", known.name)
+                .attribute("FriendlyName", definition.name)
         });
         let requested = ElementBuilder::new("md:AttributeConsumingService")
             .attribute("index", "0")

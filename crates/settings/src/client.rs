@@ -105,7 +105,7 @@ macro_rules! client_fields {
 
             /// Whether the organisation pre-approves the client, so that users are not asked for consent. Not available
             /// for clients that registered themselves or were registered by users.
-            #[shown(label = "approved for all users", option = "approved-for-everybody", value = Switch)]
+            #[shown(label = "approved for all users", option = "approved-for-all-users" | "approved-for-everybody", value = Switch)]
             #[stored(bool, tag = "76", since = 3, limits = any)]
             approved_for_everybody: bool,
 

@@ -74,10 +74,10 @@ mod tests {
         assert_eq!(read(&b"12345"[..], 5).unwrap().as_slice(), b"12345");
         // The byte order mark is not part of the text and does not count towards the limit.
         assert_eq!(read(&b"\xef\xbb\xbf12345"[..], 5).unwrap().as_slice(), b"12345");
-        for (limit, told) in
+        for (limit, message) in
             [(5, "is larger than 5 bytes"), (1024, "is larger than 1 KiB"), (1 << 20, "is larger than 1 MiB")]
         {
-            assert_eq!(read(io::repeat(b'x'), limit).unwrap_err().to_string(), told);
+            assert_eq!(read(io::repeat(b'x'), limit).unwrap_err().to_string(), message);
         }
     }
 

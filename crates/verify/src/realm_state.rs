@@ -135,7 +135,10 @@ impl RealmState {
                 return Box::pin(Self::fetch(http, settings, None, now)).await;
             }
             for (lookup_keys, first) in page.not_before {
-                list.not_before.entry(lookup_keys).and_modify(|known| *known = first.max(*known)).or_insert(first);
+                list.not_before
+                    .entry(lookup_keys)
+                    .and_modify(|existing| *existing = first.max(*existing))
+                    .or_insert(first);
             }
             // Keep the first page's position, because changes made while later pages are fetched come after it.
             (list.position, list.sector, list.lost_revisions) =

@@ -74,7 +74,7 @@ impl ChangedKeys {
     pub fn between(&self, table: TableId, since: Revision, until: Revision) -> Option<Vec<Box<[u8]>>> {
         let mut tables = self.0.lock();
         let last = tables.last;
-        let Some(table) = tables.tracked.iter_mut().find(|known| known.id == table) else {
+        let Some(table) = tables.tracked.iter_mut().find(|tracked| tracked.id == table) else {
             tables.tracked.push(TrackedTable { id: table, from: last, keys: VecDeque::new() });
             return None;
         };
@@ -82,8 +82,8 @@ impl ChangedKeys {
             return None;
         }
         table.discard_through(since);
-        let known = table.keys.iter().take_while(|(revision, _)| *revision <= until);
-        let mut keys: Vec<Box<[u8]>> = known.map(|(_, key)| key.clone()).collect();
+        let tracked = table.keys.iter().take_while(|(revision, _)| *revision <= until);
+        let mut keys: Vec<Box<[u8]>> = tracked.map(|(_, key)| key.clone()).collect();
         keys.sort_unstable();
         keys.dedup();
         Some(keys)
@@ -133,7 +133,7 @@ mod tests {
     fn writes_are_tracked_from_the_first_query() {
         let changed = ChangedKeys::default();
         changed.record_batch(&batch(4, &[b"a"]));
-        assert_eq!(between(&changed, 0, 4), None, "nobody had asked about this table");
+        assert_eq!(between(&changed, 0, 4), None, "this table was not tracked");
         changed.record_batch(&batch(6, &[b"c", b"b"]));
         changed.record_batch(&batch(9, &[b"b"]));
         assert_eq!(between(&changed, 3, 9), None, "the first batch was not noted");

@@ -33,7 +33,7 @@ pub enum MalformedEntryError {
 /// Validates the structure of an entry. `is_known_table` returns whether a table exists.
 ///
 /// # Errors
-/// [`MalformedEntryError`]: it must be refused, and nothing happened.
+/// [`MalformedEntryError`]: the entry must be rejected. Nothing was changed.
 pub fn validate_entry(entry: &TxEntry, is_known_table: impl Fn(TableId) -> bool) -> Result<(), MalformedEntryError> {
     if entry.attempt.len() != 16 {
         return Err(MalformedEntryError::Attempt);

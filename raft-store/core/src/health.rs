@@ -174,7 +174,7 @@ impl ClusterHealth {
 fn no_quorum_finding(reachable: usize, needed: usize) -> HealthFinding {
     let remedy = if reachable < needed {
         "start the silent nodes, or fix the network between them; if they are permanently lost, see \"A lost \
-         quorum\" in docs/runbook.md"
+         quorum\" in docs/operate/runbook.md"
     } else {
         "wait a few seconds for an election; if no leader is elected, check the network between the nodes"
     };
@@ -206,7 +206,7 @@ fn self_reported_findings(id: u64, report: &MemberReport) -> Vec<HealthFinding> 
         out.push(finding(
             "fault",
             format!("node {id} does not serve: {failure}"),
-            "see \"A damaged node\" in docs/runbook.md",
+            "see \"A damaged node\" in docs/operate/runbook.md",
         ));
     } else if !report.has_quorum {
         out.push(finding(

@@ -1,6 +1,12 @@
 //! Identifiers and units of the store.
 
 use std::fmt;
+use std::time::Duration;
+
+/// The length of a day in milliseconds, the unit of [`Timestamp`].
+pub const DAY_MS: u64 = 86_400_000;
+/// The length of a day.
+pub const DAY: Duration = Duration::from_millis(DAY_MS);
 
 macro_rules! number {
     ($(#[$doc:meta])* $name:ident, $inner:ty) => {

@@ -37,7 +37,7 @@ mutants! {
     ReadThenWrite = "read-then-write-consume",
     /// A follower serves linearizable reads from its local state.
     StaleIntrospection = "stale-introspection",
-    /// A read joins a `ReadIndexClient` request that is already in flight.
+    /// A read joins a `ReadIndex` request that is already in flight.
     JoinedInFlight = "read-index-joined-in-flight",
     /// A read opens its view before waiting for the read index.
     ViewBeforeWait = "view-opened-before-wait",
@@ -69,7 +69,7 @@ mutants! {
     VoteUnsynced = "vote-not-synced",
     /// The log is purged beyond what the snapshot holds.
     EarlyPurge = "early-purge",
-    /// The age of a read is measured from the `ReadIndexClient` response instead of the request.
+    /// The age of a read is measured from the `ReadIndex` response instead of the request.
     GraceFromReceipt = "grace-from-receipt",
     /// A heartbeat is acknowledged without checking which leader Raft knows.
     HeartbeatUnasked = "heartbeat-answered-unasked",

@@ -298,8 +298,8 @@ impl<'a> Tx<'a> {
 
     /// Returns the typed key of the record that owns a unique index key, expired or not. Guards the index entry.
     fn find_unique_key_owner(&self, entry: &[u8]) -> Result<Option<Vec<u8>>, AbortError> {
-        if let Some(own) = self.index.get(entry) {
-            return Ok(own.clone());
+        if let Some(pending) = self.index.get(entry) {
+            return Ok(pending.clone());
         }
         let value = self.view.kv.get(Keyspace::State, entry)?;
         self.guard(entry.to_vec(), value.as_deref().and_then(layout::parse_revision));

@@ -215,22 +215,22 @@ mod tests {
         for node in 1..=4 {
             assert!(submit_report(&store, node, &hash_report(first.index, 7)));
         }
-        let seen = status_in(&store);
-        assert_eq!(seen.round.unwrap().outcome, AgreementOutcome::Agreed);
-        assert_eq!(seen.verified, (first.index, Timestamp(1_000)));
+        let observed = status_in(&store);
+        assert_eq!(observed.round.unwrap().outcome, AgreementOutcome::Agreed);
+        assert_eq!(observed.verified, (first.index, Timestamp(1_000)));
 
         store.set_now(Timestamp(50_000));
         assert_eq!(start_test_round(&store), None);
-        let seen = status_in(&store);
-        assert_eq!(seen.verified, (first.index, Timestamp(1_000)));
-        let second = seen.round.unwrap();
+        let observed = status_in(&store);
+        assert_eq!(observed.verified, (first.index, Timestamp(1_000)));
+        let second = observed.round.unwrap();
         assert!(second.participants.iter().all(|node| node.hash.is_none()), "old answers count no more");
         assert!(!submit_report(&store, 1, &hash_report(first.index, 7)), "too late for the first");
         for (node, byte) in [(1, 1), (2, 2), (3, 1)] {
             assert!(submit_report(&store, node, &hash_report(second.index, byte)));
         }
-        let seen = status_in(&store);
-        assert_eq!(seen.round.unwrap().outcome, AgreementOutcome::Minority);
-        assert_eq!(seen.verified.0, first.index);
+        let observed = status_in(&store);
+        assert_eq!(observed.round.unwrap().outcome, AgreementOutcome::Minority);
+        assert_eq!(observed.verified.0, first.index);
     }
 }

@@ -14,6 +14,9 @@ use tokio_util::sync::CancellationToken;
 use super::{AgreementMetrics, HashReport, begin_round, load_status, rows};
 use crate::cluster::Cluster;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "raft_store::agreement::duty";
+
 /// Interval between checks of the latest round.
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// Interval between attempts to report a hash or to start a round.
@@ -95,7 +98,9 @@ impl AgreementTasks {
                 .await
             {
                 Ok(_) => installed = installs,
-                Err(error) => tracing::warn!(%error, "failed to start a comparison of the replicas"),
+                Err(error) => {
+                    tracing::warn!(target: LOG_TARGET, %error, "failed to start a comparison of the replicas")
+                }
             }
         }
     }
@@ -135,7 +140,7 @@ impl AgreementTasks {
             self.metrics.seconds.set(hashed.duration.as_secs_f64());
             let report = self.report_hash(&hashed);
             if let StateHash::Unreadable(why) = &hashed.hash {
-                tracing::error!(index = hashed.index.0, %why, "this node's state cannot be read");
+                tracing::error!(target: LOG_TARGET, index = hashed.index.0, %why, "this node's state cannot be read");
                 // This node is quarantined even if its report could not be written.
                 drop(tokio::time::timeout(Duration::from_secs(10), report).await);
                 self.enter_quarantine(&format!("its state cannot be read: {why}")).await;
@@ -156,7 +161,7 @@ impl AgreementTasks {
             match report.await {
                 Ok(_) => return,
                 Err(error) => {
-                    tracing::warn!(%error, "failed to write this node's hash for a comparison of the replicas")
+                    tracing::warn!(target: LOG_TARGET, %error, "failed to write this node's hash for a comparison of the replicas")
                 }
             }
             if tokio::time::timeout(RETRY_INTERVAL, self.stop.cancelled()).await.is_ok() {
@@ -179,15 +184,15 @@ impl AgreementTasks {
         let Some(round) = status.round else { return };
         let is_mismatch = matches!(round.outcome, AgreementOutcome::Minority | AgreementOutcome::NoMajority);
         if is_mismatch && self.metrics.mismatch.get() == 0 {
-            tracing::error!(index = round.index, agreement = round.outcome.name(), "the replicas differ");
+            tracing::error!(target: LOG_TARGET, index = round.index, agreement = round.outcome.name(), "the replicas differ");
         }
         self.metrics.mismatch.set(i64::from(is_mismatch));
         let diverged = round.participants.iter().filter(|node| {
             matches!(evaluate_replica(node, &round.participants), ReplicaVerdict::Differs | ReplicaVerdict::Damaged)
         });
         self.cluster.quarantine.set_diverged(diverged.map(|node| node.node.0).collect());
-        let own = round.participants.iter().find(|node| node.node.0 == self.cluster.node);
-        if own.is_some_and(|own| evaluate_replica(own, &round.participants) == ReplicaVerdict::Differs) {
+        let local = round.participants.iter().find(|node| node.node.0 == self.cluster.node);
+        if local.is_some_and(|local| evaluate_replica(local, &round.participants) == ReplicaVerdict::Differs) {
             let reason = format!("at index {} its state differs from that of a majority", round.index);
             self.enter_quarantine(&reason).await;
         }
@@ -207,9 +212,9 @@ impl AgreementTasks {
                 self.metrics.quarantined.set(1);
                 return;
             }
-            tracing::error!(%reason, "transferring leadership");
+            tracing::error!(target: LOG_TARGET, %reason, "transferring leadership");
             if let Err(error) = cluster.transfer_as_leader(0).await {
-                tracing::error!(%error, "failed to transfer leadership; retrying");
+                tracing::error!(target: LOG_TARGET, %error, "failed to transfer leadership; retrying");
                 tokio::time::sleep(CHECK_INTERVAL).await;
             }
         }

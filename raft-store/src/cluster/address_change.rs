@@ -1,4 +1,4 @@
-//! Handles a change of a member's peer address (docs/adr/0038). The other members would keep calling the old address,
+//! Handles a change of a member's peer address (docs/internals/adr/0038). The other members would keep calling the old address,
 //! so the member announces the new one to any member it can reach. That member checks that the new address responds
 //! before the cluster records it.
 
@@ -11,6 +11,9 @@ use super::{Cluster, nodes};
 use crate::proto;
 use crate::trust::PeerAddress;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "raft_store::cluster::moved";
+
 /// How long another member may take to call this node's new address and record it.
 const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(7);
 
@@ -22,9 +25,9 @@ impl Cluster {
 
     /// Returns this node's configured address and the one that the cluster has recorded, if they differ.
     fn find_address_change(&self) -> Option<(PeerAddress, String)> {
-        let own = self.own_address()?.clone();
+        let advertised = self.own_address()?.clone();
         let (_, recorded) = self.members().into_iter().find(|(id, _)| *id == self.node)?;
-        (recorded.address.parse().as_ref() != Ok(&own)).then_some((own, recorded.address))
+        (recorded.address.parse().as_ref() != Ok(&advertised)).then_some((advertised, recorded.address))
     }
 
     /// Records new addresses that other members have announced to this node, which may be the only one they can reach.
@@ -42,23 +45,23 @@ impl Cluster {
 
     /// Announces this node's address to another member, if the cluster has recorded a different one.
     pub(crate) async fn announce_address(&self) {
-        let Some((own, recorded)) = self.find_address_change() else { return };
+        let Some((advertised, recorded)) = self.find_address_change() else { return };
         self.warn_once(format!(
-            "this node is at {own}, but the cluster has recorded {recorded}: announcing the new address"
+            "this node is at {advertised}, but the cluster has recorded {recorded}: announcing the new address"
         ));
-        let request = proto::MovedRequest { address: own.to_string() };
+        let request = proto::AddressChangeRequest { address: advertised.to_string() };
         let mut others = self.members();
         others.retain(|(id, _)| *id != self.node);
         if others.is_empty() {
             // Joining nodes are given this address.
-            self.record_own_address(&own).await;
+            self.record_own_address(&advertised).await;
         }
         for (id, peer) in others {
             let mut client = self.client(id, &peer.address);
             match tokio::time::timeout(ANNOUNCE_TIMEOUT, client.moved(request.clone())).await {
                 Ok(Ok(_)) => {
                     // If this node is the leader, the notified member cannot reach it to record the address.
-                    self.record_own_address(&own).await;
+                    self.record_own_address(&advertised).await;
                     return;
                 }
                 Ok(Err(status)) if status.code() == tonic::Code::FailedPrecondition => {
@@ -73,11 +76,11 @@ impl Cluster {
     }
 
     /// Records this node's own address, if it is the leader.
-    async fn record_own_address(&self, own: &PeerAddress) {
+    async fn record_own_address(&self, advertised: &PeerAddress) {
         if self.raft.as_leader().is_ok()
-            && let Err(status) = self.store_address(self.node, own).await
+            && let Err(status) = self.store_address(self.node, advertised).await
         {
-            tracing::warn!(error = status.message(), "failed to record this node's new peer address");
+            tracing::warn!(target: LOG_TARGET, error = status.message(), "failed to record this node's new peer address");
         }
     }
 
@@ -85,7 +88,7 @@ impl Cluster {
     fn warn_once(&self, text: String) {
         let mut logged = self.logged_messages.lock();
         if !logged.contains(&text) {
-            tracing::warn!("{text}");
+            tracing::warn!(target: LOG_TARGET, "{text}");
             logged.insert(text);
         }
     }

@@ -61,7 +61,9 @@ impl CatchUpTracker {
         let mut sent = self.0.lock();
         let matched = |member: &u64| replicated?.get(member).map(|id| id.map_or(0, |id| id.index));
         // A former member needs no log, and a node that is no longer the leader retains it for no member.
-        sent.retain(|member, sent| matched(member).is_some_and(|it| it < **sent || it + MAX_CAUGHT_UP_LAG < last));
+        sent.retain(|member, sent| {
+            matched(member).is_some_and(|index| index < **sent || index + MAX_CAUGHT_UP_LAG < last)
+        });
         let needed = sent.iter().map(|(member, sent)| matched(member).unwrap_or_default().max(**sent));
         needed.min().unwrap_or(u64::MAX)
     }
@@ -83,7 +85,7 @@ mod tests {
     fn log_after_a_snapshot_is_retained_until_its_receiver_has_caught_up() {
         let tracker = Arc::new(CatchUpTracker::default());
         let purgeable = |members: &[(u64, u64)], last| tracker.purgeable_index(Some(&replicated(members)), last);
-        assert_eq!(purgeable(&[(1, 900), (2, 0)], 900), u64::MAX, "nobody was sent a snapshot");
+        assert_eq!(purgeable(&[(1, 900), (2, 0)], 900), u64::MAX, "no snapshot was sent");
         tracker.start_transfer(2, 500).complete();
         let replaced = tracker.start_transfer(3, 700);
         let _in_progress = tracker.start_transfer(3, 700);

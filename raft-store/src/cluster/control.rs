@@ -9,7 +9,7 @@ use std::time::Duration;
 use openraft::ServerState;
 use raft_store_core::agreement::AgreementStatus;
 use raft_store_core::cluster::{
-    ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken as Shown, JoinOptions, MemberStatus, QueryHandler,
+    ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken, JoinOptions, MemberStatus, QueryHandler,
     RejectedPeer, TrustStatus, UpgradePlan,
 };
 use raft_store_core::store::BoxFuture;
@@ -45,7 +45,7 @@ impl Cluster {
         cx: &StoreRequest,
         lifetime: Duration,
         join_options: JoinOptions,
-    ) -> Result<Shown, ClusterError> {
+    ) -> Result<IssuedJoinToken, ClusterError> {
         self.wait_for_ca_rotation(cx.timeout).await?;
         let addresses: Vec<PeerAddress> =
             self.members().into_iter().filter_map(|(_, peer)| peer.address.parse().ok()).collect();
@@ -65,7 +65,7 @@ impl Cluster {
             Ok(if created.is_ok() { TxDecision::Commit(created) } else { TxDecision::NoWrite(created) })
         });
         let expires = created.await?.value.map_err(ClusterError::Unsafe)?;
-        Ok(Shown { token: token.to_text().to_string(), expires })
+        Ok(IssuedJoinToken { token: token.to_text().to_string(), expires })
     }
 }
 
@@ -117,11 +117,11 @@ impl ClusterControl for Cluster {
         let index = |id: Option<crate::types::LogId>| id.map_or(0, |id| id.index);
         let (disk_usage, now, records) = (self.disk_monitor.usage(), self.env.boot_time(), self.node_records());
         let members = nodes.iter().map(|(id, node)| {
-            let own = *id == self.node;
+            let is_local = *id == self.node;
             let record = records.iter().find(|record| record.id == *id);
             let peer_info = self.peers.get_recent(*id, now);
-            let matched = metrics.replication.as_ref().and_then(|known| known.get(id)?.as_ref().map(|id| id.index));
-            let ack = metrics.heartbeat.as_ref().and_then(|known| known.get(id)?.as_ref().map(|at| at.elapsed()));
+            let matched = metrics.replication.as_ref().and_then(|by_node| by_node.get(id)?.as_ref().map(|id| id.index));
+            let ack = metrics.heartbeat.as_ref().and_then(|by_node| by_node.get(id)?.as_ref().map(|at| at.elapsed()));
             MemberStatus {
                 id: NodeId(*id),
                 peer_address: node.address.clone(),
@@ -132,13 +132,21 @@ impl ClusterControl for Cluster {
                 matched,
                 last_ack_ms: ack.map(|ack| u64::try_from(ack.as_millis()).unwrap_or(u64::MAX)),
                 missed_calls: self.reachability.silent_seconds(*id),
-                disk: if own { Some(disk_usage.space) } else { peer_info.as_ref().map(|peer_info| peer_info.disk) },
-                supports: if own {
+                disk: if is_local {
+                    Some(disk_usage.space)
+                } else {
+                    peer_info.as_ref().map(|peer_info| peer_info.disk)
+                },
+                supports: if is_local {
                     Some(ClusterLevel::SUPPORTED.0)
                 } else {
                     peer_info.as_ref().map(|peer_info| peer_info.supports.0)
                 },
-                version: if own { Some(self.version.clone()) } else { peer_info.map(|peer_info| peer_info.version) },
+                version: if is_local {
+                    Some(self.version.clone())
+                } else {
+                    peer_info.map(|peer_info| peer_info.version)
+                },
                 lost_data: self.gate.is_behind(*id),
             }
         });
@@ -168,7 +176,7 @@ impl ClusterControl for Cluster {
                 certificate_expires: self
                     .credentials
                     .as_ref()
-                    .map(|own| own.tls.certificate_expiry())
+                    .map(|is_local| is_local.tls.certificate_expiry())
                     .unwrap_or_default(),
                 incarnation: metrics.last_log_index.unwrap_or_default() >> crate::recovery::INCARNATION_BITS,
                 rotations: self.rotations(),
@@ -187,7 +195,7 @@ impl ClusterControl for Cluster {
         cx: &'a StoreRequest,
         lifetime: Duration,
         join_options: JoinOptions,
-    ) -> BoxFuture<'a, Result<Shown, ClusterError>> {
+    ) -> BoxFuture<'a, Result<IssuedJoinToken, ClusterError>> {
         Box::pin(self.issue_join_token(cx, lifetime, join_options))
     }
 

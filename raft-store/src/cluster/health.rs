@@ -34,7 +34,7 @@ impl HealthReports {
     fn record(&self, now: Duration, node: u64, report: MemberReport) {
         let created_at = now.saturating_sub(report.age);
         let mut all = self.latest.lock();
-        if all.get(&node).is_none_or(|(known, _)| *known <= created_at) {
+        if all.get(&node).is_none_or(|(latest, _)| *latest <= created_at) {
             all.insert(node, (created_at, report));
         }
     }
@@ -58,15 +58,15 @@ fn to_message(node: u64, report: MemberReport) -> proto::MemberReport {
         leader: report.leader.unwrap_or_default(),
         disk: report.disk as u32,
         clock_offset_ms: report.clock_offset_ms,
-        fault: report.failure.unwrap_or_default(),
-        unanswered: unanswered.map(|(node, calls)| proto::Unanswered { node, calls }).collect(),
+        failure: report.failure.unwrap_or_default(),
+        missed_calls: unanswered.map(|(node, calls)| proto::MissedCalls { node, calls }).collect(),
     }
 }
 
 fn from_message(report: proto::MemberReport) -> (u64, MemberReport) {
-    let failure: String = report.fault.chars().take(MAX_FAILURE_CHARS).collect();
-    let unanswered = report.unanswered.into_iter().take(MAX_REPORTS);
-    let known = MemberReport {
+    let failure: String = report.failure.chars().take(MAX_FAILURE_CHARS).collect();
+    let unanswered = report.missed_calls.into_iter().take(MAX_REPORTS);
+    let decoded = MemberReport {
         age: Duration::from_millis(report.age_ms),
         has_quorum: report.has_quorum,
         leader: Some(report.leader).filter(|leader| *leader != 0),
@@ -75,7 +75,7 @@ fn from_message(report: proto::MemberReport) -> (u64, MemberReport) {
         failure: (!failure.is_empty()).then_some(failure),
         unanswered: unanswered.map(|missed| (missed.node, missed.calls)).collect(),
     };
-    (report.node, known)
+    (report.node, decoded)
 }
 
 impl Cluster {

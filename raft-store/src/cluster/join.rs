@@ -26,6 +26,9 @@ use crate::trust::{
     JoinToken, NodeKey, PeerAddress, PeerIdentity, TokenId, TokenSecret, WallClock, ca, join_tls, join_tokens, rotation,
 };
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "raft_store::cluster::admit";
+
 /// How long a joining node waits for one member to accept the connection, and then for its response.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(8);
 
@@ -133,11 +136,11 @@ impl Cluster {
             .await
             .map_err(|error| store_error_to_status(&error))?;
         let (node, certificate, trusted_cas) = admitted.value.map_err(|why| {
-            tracing::warn!(%why, %address, "a join request was rejected");
+            tracing::warn!(target: LOG_TARGET, %why, %address, "a join request was rejected");
             self.rejected_peers.record(RejectedPeerCounter::JOIN, from);
             invalid_token()
         })?;
-        tracing::info!(node, %address, "a node was admitted");
+        tracing::info!(target: LOG_TARGET, node, %address, "a node was admitted");
         let members = self.members().into_iter();
         Ok(proto::JoinResponse {
             node,

@@ -206,8 +206,8 @@ mod tests {
             Ok(TxDecision::Commit(()))
         };
         store.run(record).unwrap();
-        let known = store.with_view(|view| list_nodes(view)).unwrap();
+        let recorded = store.with_view(|view| list_nodes(view)).unwrap();
         let replaces = Some(NodeId(7));
-        assert_eq!(known, [NodeRecord { id: 1, address: "b:1".to_owned(), state: NodeState::Active, replaces }]);
+        assert_eq!(recorded, [NodeRecord { id: 1, address: "b:1".to_owned(), state: NodeState::Active, replaces }]);
     }
 }

@@ -60,6 +60,6 @@ impl PeerDirectory {
 
 /// Decodes a disk state. A state added by a newer version is treated as the worst known state.
 pub(super) fn disk_space(number: u32) -> DiskSpace {
-    let known = usize::try_from(number).ok().and_then(|number| DiskSpace::ALL.get(number));
-    known.copied().unwrap_or(DiskSpace::Exhausted)
+    let disk_space = usize::try_from(number).ok().and_then(|number| DiskSpace::ALL.get(number));
+    disk_space.copied().unwrap_or(DiskSpace::Exhausted)
 }

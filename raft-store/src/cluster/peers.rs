@@ -69,8 +69,9 @@ impl Cluster {
                 let sent = self.env.boot_time();
                 let response = tokio::time::timeout(HELLO_TIMEOUT, client.hello(request)).await;
                 // Any response from the peer counts, even an error status. A transport error does not.
-                let responded =
-                    response.as_ref().is_ok_and(|response| !response.as_ref().is_err_and(|it| it.source().is_some()));
+                let responded = response
+                    .as_ref()
+                    .is_ok_and(|response| !response.as_ref().is_err_and(|rpc_error| rpc_error.source().is_some()));
                 self.reachability.record_call(id, sent, responded);
                 let response = match response {
                     Ok(Ok(response)) => response,

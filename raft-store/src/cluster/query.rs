@@ -23,18 +23,18 @@ impl Cluster {
 
     /// Returns the responses of all members that have information.
     pub(super) async fn query_all_members(&self, query: &str) -> Vec<(NodeId, String)> {
-        let own = self.handle_query(query).map(|response| (NodeId(self.node), response));
+        let local_response = self.handle_query(query).map(|response| (NodeId(self.node), response));
         let others = self.members().into_iter().filter(|(id, _)| *id != self.node);
         let calls = others.map(|(id, peer)| {
             let mut client = self.client(id, &peer.address);
-            let request = proto::AskRequest { question: query.to_owned() };
+            let request = proto::QueryRequest { query: query.to_owned() };
             async move {
                 // A member that is down or runs an older version gives no response.
                 let response =
-                    tokio::time::timeout(QUERY_TIMEOUT, client.ask(request)).await.ok()?.ok()?.into_inner().answer;
+                    tokio::time::timeout(QUERY_TIMEOUT, client.ask(request)).await.ok()?.ok()?.into_inner().response;
                 (!response.is_empty() && response.len() <= MAX_RESPONSE_BYTES).then_some((NodeId(id), response))
             }
         });
-        own.into_iter().chain(join_all(calls).await.into_iter().flatten()).collect()
+        local_response.into_iter().chain(join_all(calls).await.into_iter().flatten()).collect()
     }
 }

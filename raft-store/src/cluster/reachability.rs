@@ -138,7 +138,7 @@ mod tests {
                 reach.record_follower_report(*by, now, true);
             }
             let later = reach.is_unreachable_by_quorum(voters, now + COMPLAINT_TTL);
-            assert!(!later, "nobody has said it lately");
+            assert!(!later, "there is no recent complaint");
             reach.is_unreachable_by_quorum(voters, now)
         };
         assert!(!is_unreachable(&[1], &[]) && !is_unreachable(&[1, 2, 3], &[]));

@@ -126,7 +126,7 @@ impl Cluster {
         let is_behind = || {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
-            let matched = metrics.replication.as_ref().and_then(|known| known.get(&to)?.map(|id| id.index));
+            let matched = metrics.replication.as_ref().and_then(|by_node| by_node.get(&to)?.map(|id| id.index));
             matched < metrics.last_log_index
         };
         let since = self.env.boot_time();
@@ -181,11 +181,11 @@ impl Cluster {
         {
             return Ok(NodeId(successor));
         }
-        let answer = response.map_err(|status| match to {
+        let transferred = response.map_err(|status| match to {
             Some(to) if status.code() == tonic::Code::NotFound => ClusterError::MemberNotFound(NodeId(to)),
             _ => super::status_to_error(&status),
         })?;
-        Ok(NodeId(answer.into_inner().leader))
+        Ok(NodeId(transferred.into_inner().leader))
     }
 }
 

@@ -98,13 +98,13 @@ impl fmt::Debug for FakeDisk {
 }
 
 impl FakeDisk {
-    /// Simulates a crash. `kept` receives the number of unsynced batches and returns how many of the oldest survive.
+    /// Simulates a crash. `surviving_count` receives the number of unsynced batches and returns how many of the oldest survive.
     /// Returns the number of batches lost.
-    pub fn crash(&self, kept: impl FnOnce(usize) -> usize) -> usize {
+    pub fn crash(&self, surviving_count: impl FnOnce(usize) -> usize) -> usize {
         let mut inner = self.0.lock();
-        let kept = kept(inner.pending.len()).min(inner.pending.len());
-        let lost = inner.pending.len() - kept;
-        for writes in std::mem::take(&mut inner.pending).into_iter().take(kept) {
+        let surviving_count = surviving_count(inner.pending.len()).min(inner.pending.len());
+        let lost = inner.pending.len() - surviving_count;
+        for writes in std::mem::take(&mut inner.pending).into_iter().take(surviving_count) {
             apply(&mut inner.durable, &writes);
         }
         inner.current = inner.durable.clone();
@@ -284,7 +284,7 @@ impl Engine for FakeEngine {
     fn ingest(&self, family: &str, run: &Path) -> io::Result<()> {
         self.with_state(|inner| {
             let map = volume::take_run(&mut inner.files, run)?;
-            if inner.current.get(family).is_none_or(|known| !known.is_empty()) {
+            if inner.current.get(family).is_none_or(|entries| !entries.is_empty()) {
                 return Err(io::Error::other("a sorted run can be ingested only into an empty column family"));
             }
             inner.current.insert(family.to_owned(), Arc::clone(&map));
@@ -305,8 +305,8 @@ impl Engine for FakeEngine {
         self.with_state(|inner| {
             for families in [&mut inner.durable, &mut inner.current] {
                 if let Some(map) = families.get_mut(family) {
-                    let kept = Arc::make_mut(map).split_off(to);
-                    *map = Arc::new(kept);
+                    let tail = Arc::make_mut(map).split_off(to);
+                    *map = Arc::new(tail);
                 }
             }
             Ok(())

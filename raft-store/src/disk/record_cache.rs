@@ -79,7 +79,7 @@ pub(crate) struct RecordCache {
 
 impl std::fmt::Debug for RecordCache {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Recent").field("values", &self.values.len()).finish_non_exhaustive()
+        f.debug_struct("RecordCache").field("values", &self.values.len()).finish_non_exhaustive()
     }
 }
 

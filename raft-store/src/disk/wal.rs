@@ -1,4 +1,4 @@
-//! Checks the write-ahead log (WAL) after a crash (docs/adr/0036).
+//! Checks the write-ahead log (WAL) after a crash (docs/internals/adr/0036).
 //!
 //! While the kernel that wrote the WAL is still running, the WAL is intact up to its last record, which may be
 //! incomplete. After a power failure or kernel crash, any part of the unsynced data may be on disk: pages can be

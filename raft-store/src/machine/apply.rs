@@ -183,11 +183,11 @@ fn update_stats(shared: &SharedState, applied: &AppliedEntry) {
 }
 
 fn touches_internal_tables(entry: &wire::TxEntry) -> bool {
-    use wire::mutation::Kind as Change;
+    use wire::mutation::Kind as MutationKind;
     entry.mutations.iter().any(|change| {
         let key = match &change.kind {
-            Some(Change::Put(put)) => &put.key,
-            Some(Change::Delete(key)) => key,
+            Some(MutationKind::Put(put)) => &put.key,
+            Some(MutationKind::Delete(key)) => key,
             _ => return false,
         };
         KeyKind::from_key(key) == Some(KeyKind::Row)

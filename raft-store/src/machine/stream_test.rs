@@ -143,13 +143,13 @@ async fn corrupt_stream_is_rejected_and_leaves_nothing_behind() {
         ("another count", |sent| trailer(sent).pairs += 1),
         ("another digest", |sent| trailer(sent).sha256[0] ^= 1),
     ];
-    for (what, damage) in damages {
+    for (case, damage) in damages {
         let mut sent = intact.clone();
         damage(&mut sent);
         let error = receive_chunks(to.dir.path(), &meta, &sent);
-        assert_eq!(error.unwrap_err().kind(), std::io::ErrorKind::InvalidData, "{what}");
+        assert_eq!(error.unwrap_err().kind(), std::io::ErrorKind::InvalidData, "{case}");
         let left = std::fs::read_dir(to.dir.path().join("staged")).unwrap().count();
-        assert_eq!(left, 0, "{what}");
+        assert_eq!(left, 0, "{case}");
     }
     assert_eq!(digest(&to.machine.0).unwrap(), before);
 }

@@ -37,18 +37,18 @@ const SNAPSHOT_PING_TIMEOUT: Duration = Duration::from_secs(20);
 #[derive(Default)]
 struct AddressBook {
     /// The address most recently requested for each peer.
-    known: Mutex<BTreeMap<u64, String>>,
+    recorded: Mutex<BTreeMap<u64, String>>,
     /// Addresses that the cluster may not know yet: configured by an operator at startup, or announced by the member
     /// itself and found reachable.
     hints: Mutex<BTreeMap<u64, String>>,
 }
 
 impl AddressBook {
-    /// Returns the address for a connection attempt, alternating between the hinted and the known address.
+    /// Returns the address for a connection attempt, alternating between the hinted and the recorded address.
     fn address_for_attempt(&self, node: u64, attempts: usize) -> String {
         let lookup = |addresses: &Mutex<BTreeMap<u64, String>>| addresses.lock().get(&node).cloned();
         let hints = if attempts.is_multiple_of(2) { lookup(&self.hints) } else { None };
-        hints.or_else(|| lookup(&self.known)).unwrap_or_default()
+        hints.or_else(|| lookup(&self.recorded)).unwrap_or_default()
     }
 }
 
@@ -72,9 +72,9 @@ impl PeerChannels {
     /// connection is kept, and the next connection of every client goes to the new address.
     pub(crate) fn client(&self, node: u64, address: &str, purpose: ChannelPurpose) -> PeerClient<Channel> {
         {
-            let mut known = self.addresses.known.lock();
-            if known.get(&node).is_none_or(|known| known != address) {
-                known.insert(node, address.to_owned());
+            let mut recorded = self.addresses.recorded.lock();
+            if recorded.get(&node).is_none_or(|current| current != address) {
+                recorded.insert(node, address.to_owned());
             }
         }
         let channel = self.open.lock().entry((node, purpose)).or_insert_with(|| self.connect(node, purpose)).clone();
@@ -122,8 +122,8 @@ impl PeerChannels {
 
     /// Drops the channels and addresses of a peer that is no longer a member.
     pub(crate) fn remove_peer(&self, node: u64) {
-        self.open.lock().retain(|(known, _), _| *known != node);
-        self.addresses.known.lock().remove(&node);
+        self.open.lock().retain(|(peer, _), _| *peer != node);
+        self.addresses.recorded.lock().remove(&node);
         self.addresses.hints.lock().remove(&node);
     }
 }
@@ -136,7 +136,7 @@ mod tests {
     fn attempts_alternate_between_the_hinted_and_the_known_address() {
         let addresses = AddressBook::default();
         addresses.hints.lock().insert(1, "new:1".to_owned());
-        addresses.known.lock().extend([(1, "old:1".to_owned()), (2, "old:2".to_owned())]);
+        addresses.recorded.lock().extend([(1, "old:1".to_owned()), (2, "old:2".to_owned())]);
         let attempted = |node| [0, 1, 2].map(|attempts| addresses.address_for_attempt(node, attempts));
         assert_eq!(attempted(1), ["new:1", "old:1", "new:1"]);
         assert_eq!(attempted(2), ["old:2", "old:2", "old:2"]);

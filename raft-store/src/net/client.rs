@@ -147,12 +147,14 @@ fn append_to_proto(request: &AppendEntriesRequest<TypeConfig>) -> proto::AppendR
 }
 
 fn append_result_from_proto(response: proto::AppendResponse) -> io::Result<AppendResult<TypeConfig>> {
-    use append_response::Result as Answer;
+    use append_response::Result as AppendOutcome;
     Ok(match response.result.ok_or_else(|| malformed("append response"))? {
-        Answer::Matched(matched) => Ok(optional_log_id_from_proto(matched.log_id)?),
+        AppendOutcome::Matched(matched) => Ok(optional_log_id_from_proto(matched.log_id)?),
         // The protocol has no hint about the follower's log, so openraft finds the last common entry by binary search.
-        Answer::Conflict(log_id) => Err(AppendError::Conflict { log_id: log_id_from_proto(log_id)?, hint: None }),
-        Answer::Higher(vote) => Err(AppendError::HigherVote(vote_from_proto(Some(vote))?)),
+        AppendOutcome::Conflict(log_id) => {
+            Err(AppendError::Conflict { log_id: log_id_from_proto(log_id)?, hint: None })
+        }
+        AppendOutcome::Higher(vote) => Err(AppendError::HigherVote(vote_from_proto(Some(vote))?)),
     })
 }
 
@@ -336,7 +338,7 @@ impl PeerNetwork {
         if heartbeat::accepts_leader(&response) {
             peer.acks.acknowledge(peer.target, sent);
         }
-        peer.reachability.record_follower_report(peer.target, peer.env.boot_time(), response.unreached);
+        peer.reachability.record_follower_report(peer.target, peer.env.boot_time(), response.leader_unreachable);
         heartbeat::result_from_proto(response).map_err(|error| network_error(&error))
     }
 }
@@ -445,14 +447,14 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
 }
 
 fn transfer_result_from_proto(response: proto::TransferResponse) -> io::Result<TransferLeaderResponse<TypeConfig>> {
-    use transfer_response::Result as Answer;
+    use transfer_response::Result as TransferOutcome;
     Ok(match response.result.ok_or_else(|| malformed("transfer response"))? {
-        Answer::Done(_) => Ok(()),
-        Answer::VoteChanged(changed) => Err(TransferLeaderError::VoteChanged {
+        TransferOutcome::Done(_) => Ok(()),
+        TransferOutcome::VoteChanged(changed) => Err(TransferLeaderError::VoteChanged {
             expected: vote_from_proto(changed.expected)?,
             actual: vote_from_proto(changed.actual)?,
         }),
-        Answer::NotFlushed(ids) => Err(TransferLeaderError::LogNotFlushed {
+        TransferOutcome::NotFlushed(ids) => Err(TransferLeaderError::LogNotFlushed {
             expected: optional_log_id_from_proto(ids.expected)?,
             actual: optional_log_id_from_proto(ids.actual)?,
         }),

@@ -151,8 +151,8 @@ mod tests {
         sender.send(request(4, &[3], 4)).unwrap();
         output.next().await.unwrap();
         sender.send(request(5, &[], 5)).unwrap();
-        let asked = Instant::now();
+        let requested_at = Instant::now();
         assert_eq!(output.next().await.unwrap().leader_commit, Some(id(5)));
-        assert_eq!(asked.elapsed(), MAX_COMMIT_DELAY);
+        assert_eq!(requested_at.elapsed(), MAX_COMMIT_DELAY);
     }
 }

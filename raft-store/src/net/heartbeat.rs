@@ -1,7 +1,7 @@
 //! Heartbeats, which confirm that a peer still recognises this leader and knows no later one. Every `ReadIndexClient` waits
 //! for a quorum of them.
 //!
-//! A response acknowledges no entry, so it does not wait for recent appends to be synced (docs/adr/0029).
+//! A response acknowledges no entry, so it does not wait for recent appends to be synced (docs/internals/adr/0029).
 
 use std::io;
 
@@ -13,7 +13,7 @@ use crate::convert::{
     log_id_from_proto, log_id_to_proto, malformed, optional_log_id_from_proto, vote_from_proto, vote_to_proto,
 };
 use crate::machine::Raft;
-use crate::proto::{self, heartbeat_response::Result as Answer};
+use crate::proto::{self, heartbeat_response::Result as HeartbeatResult};
 use crate::types::TypeConfig;
 
 pub(crate) fn request_to_proto(request: &AppendEntriesRequest<TypeConfig>) -> proto::HeartbeatRequest {
@@ -38,24 +38,26 @@ pub(crate) fn request_from_proto(request: proto::HeartbeatRequest) -> io::Result
 /// Converts a response into openraft's result. An acknowledged heartbeat implies nothing about any entry.
 pub(super) fn result_from_proto(response: proto::HeartbeatResponse) -> io::Result<AppendResult<TypeConfig>> {
     Ok(match response.result.ok_or_else(|| malformed("heartbeat response"))? {
-        Answer::Heard(_) => Ok(None),
-        Answer::Conflict(log_id) => Err(AppendError::Conflict { log_id: log_id_from_proto(log_id)?, hint: None }),
-        Answer::Higher(vote) => Err(AppendError::HigherVote(vote_from_proto(Some(vote))?)),
+        HeartbeatResult::Acknowledged(_) => Ok(None),
+        HeartbeatResult::Conflict(log_id) => {
+            Err(AppendError::Conflict { log_id: log_id_from_proto(log_id)?, hint: None })
+        }
+        HeartbeatResult::Higher(vote) => Err(AppendError::HigherVote(vote_from_proto(Some(vote))?)),
     })
 }
 
 /// Returns whether the peer knew no later leader. A conflict shows that too, because Raft compares votes before logs.
 pub(super) const fn accepts_leader(response: &proto::HeartbeatResponse) -> bool {
-    matches!(response.result, Some(Answer::Heard(_) | Answer::Conflict(_)))
+    matches!(response.result, Some(HeartbeatResult::Acknowledged(_) | HeartbeatResult::Conflict(_)))
 }
 
 pub(super) fn response_to_proto(result: &AppendResult<TypeConfig>) -> proto::HeartbeatResponse {
     let result = match result {
-        Ok(_) => Answer::Heard(proto::Blank {}),
-        Err(AppendError::Conflict { log_id, hint: _ }) => Answer::Conflict(log_id_to_proto(log_id)),
-        Err(AppendError::HigherVote(vote)) => Answer::Higher(vote_to_proto(vote)),
+        Ok(_) => HeartbeatResult::Acknowledged(proto::Blank {}),
+        Err(AppendError::Conflict { log_id, hint: _ }) => HeartbeatResult::Conflict(log_id_to_proto(log_id)),
+        Err(AppendError::HigherVote(vote)) => HeartbeatResult::Higher(vote_to_proto(vote)),
     };
-    proto::HeartbeatResponse { result: Some(result), unreached: false }
+    proto::HeartbeatResponse { result: Some(result), leader_unreachable: false }
 }
 
 /// Passes a leader's heartbeat to Raft.

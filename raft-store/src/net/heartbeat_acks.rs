@@ -2,7 +2,7 @@
 //! accepts.
 //!
 //! A heartbeat stream carries one request at a time, so each response belongs to a known request. A response to an
-//! append contains only a log ID, at which several requests may end (docs/adr/0056).
+//! append contains only a log ID, at which several requests may end (docs/internals/adr/0056).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};

@@ -1,7 +1,7 @@
 //! Keeps appends that contain a gap out of a follower's log.
 //!
 //! After a stream error, a leader running release 0.3 can purge entries that it was still going to send, and then pair
-//! its old previous log ID with the first remaining entries (docs/adr/0059).
+//! its old previous log ID with the first remaining entries (docs/internals/adr/0059).
 
 use std::io;
 

@@ -136,7 +136,7 @@ type ResponseStream<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 impl proto::peer_server::Peer for PeerService {
     type AppendStream = ResponseStream<proto::AppendResponse>;
     type HeartbeatStream = ResponseStream<proto::HeartbeatResponse>;
-    type ProposeStream = ResponseStream<proto::ProposeAnswer>;
+    type ProposeStream = ResponseStream<proto::ProposeResponse>;
     type ReadIndexStream = ResponseStream<proto::ReadIndexResponse>;
 
     async fn append(
@@ -159,12 +159,12 @@ impl proto::peer_server::Peer for PeerService {
             accepted.map_err(|status| *rejections.lock() = Some(status)).ok()
         });
         let requests = requests.take_while(|rpc| ready(rpc.is_some())).filter_map(ready);
-        let responses = dedup_responses(self.raft.stream_append(requests)).map(|answer| {
-            use append_response::Result as Answer;
-            let result = match answer.map_err(|error| raft_unavailable_status(&error))? {
-                Ok(matched) => Answer::Matched(proto::Matched { log_id: matched.as_ref().map(log_id_to_proto) }),
-                Err(AppendError::Conflict { log_id, hint: _ }) => Answer::Conflict(log_id_to_proto(&log_id)),
-                Err(AppendError::HigherVote(vote)) => Answer::Higher(vote_to_proto(&vote)),
+        let responses = dedup_responses(self.raft.stream_append(requests)).map(|appended| {
+            use append_response::Result as AppendOutcome;
+            let result = match appended.map_err(|error| raft_unavailable_status(&error))? {
+                Ok(matched) => AppendOutcome::Matched(proto::Matched { log_id: matched.as_ref().map(log_id_to_proto) }),
+                Err(AppendError::Conflict { log_id, hint: _ }) => AppendOutcome::Conflict(log_id_to_proto(&log_id)),
+                Err(AppendError::HigherVote(vote)) => AppendOutcome::Higher(vote_to_proto(&vote)),
             };
             Ok(proto::AppendResponse { result: Some(result) })
         });
@@ -193,7 +193,7 @@ impl proto::peer_server::Peer for PeerService {
                 let heartbeat_response =
                     heartbeat::receive(&service.raft, rpc).await.map_err(|error| raft_unavailable_status(&error))?;
                 Ok(proto::HeartbeatResponse {
-                    unreached: service.cluster.reachability.is_unresponsive(node),
+                    leader_unreachable: service.cluster.reachability.is_unresponsive(node),
                     ..heartbeat_response
                 })
             }
@@ -215,7 +215,7 @@ impl proto::peer_server::Peer for PeerService {
         &self,
         request: Request<proto::TransferRequest>,
     ) -> Result<Response<proto::TransferResponse>, Status> {
-        use transfer_response::Result as Answer;
+        use transfer_response::Result as TransferOutcome;
         let node = self.authenticate_member(&request)?;
         let request = request.into_inner();
         let from = vote_from_proto(request.from).map_err(|error| invalid_argument_status(&error))?;
@@ -227,15 +227,19 @@ impl proto::peer_server::Peer for PeerService {
         let rpc = TransferLeaderRequest::new(from, request.to, last);
         let response = self.raft.handle_transfer_leader(rpc).await.map_err(|error| raft_unavailable_status(&error))?;
         let result = match response {
-            Ok(()) => Answer::Done(proto::Blank {}),
-            Err(TransferLeaderError::VoteChanged { expected, actual }) => Answer::VoteChanged(proto::VoteChanged {
-                expected: Some(vote_to_proto(&expected)),
-                actual: Some(vote_to_proto(&actual)),
-            }),
-            Err(TransferLeaderError::LogNotFlushed { expected, actual }) => Answer::NotFlushed(proto::NotFlushed {
-                expected: expected.as_ref().map(log_id_to_proto),
-                actual: actual.as_ref().map(log_id_to_proto),
-            }),
+            Ok(()) => TransferOutcome::Done(proto::Blank {}),
+            Err(TransferLeaderError::VoteChanged { expected, actual }) => {
+                TransferOutcome::VoteChanged(proto::VoteChanged {
+                    expected: Some(vote_to_proto(&expected)),
+                    actual: Some(vote_to_proto(&actual)),
+                })
+            }
+            Err(TransferLeaderError::LogNotFlushed { expected, actual }) => {
+                TransferOutcome::NotFlushed(proto::NotFlushed {
+                    expected: expected.as_ref().map(log_id_to_proto),
+                    actual: actual.as_ref().map(log_id_to_proto),
+                })
+            }
         };
         Ok(Response::new(proto::TransferResponse { result: Some(result) }))
     }
@@ -287,7 +291,7 @@ impl proto::peer_server::Peer for PeerService {
                     let item = IncomingProposal {
                         entry,
                         encoded_len: proposal.entry.len(),
-                        is_resend: proposal.again,
+                        is_resend: proposal.is_resend,
                         origin: node,
                         rejections: rejection_sender.clone(),
                     };
@@ -296,7 +300,9 @@ impl proto::peer_server::Peer for PeerService {
             }
         });
         let responses = ReceiverStream::new(rejections).ready_chunks(64).map(|rejections| {
-            Ok(proto::ProposeAnswer { refusals: rejections.into_iter().map(ProposalRejection::into_message).collect() })
+            Ok(proto::ProposeResponse {
+                rejections: rejections.into_iter().map(ProposalRejection::into_message).collect(),
+            })
         });
         // Followers of every release ignore a response that contains no rejections.
         Ok(Response::new(Box::pin(keep_alive::insert(responses))))
@@ -357,13 +363,13 @@ impl proto::peer_server::Peer for PeerService {
         Ok(Response::new(response))
     }
 
-    async fn ask(&self, request: Request<proto::AskRequest>) -> Result<Response<proto::AskResponse>, Status> {
+    async fn ask(&self, request: Request<proto::QueryRequest>) -> Result<Response<proto::QueryResponse>, Status> {
         self.authenticate_member(&request)?;
-        let response = self.run_tracked(async { Ok(self.cluster.handle_query(&request.get_ref().question)) }).await?;
-        Ok(Response::new(proto::AskResponse { answer: response.unwrap_or_default() }))
+        let response = self.run_tracked(async { Ok(self.cluster.handle_query(&request.get_ref().query)) }).await?;
+        Ok(Response::new(proto::QueryResponse { response: response.unwrap_or_default() }))
     }
 
-    async fn moved(&self, request: Request<proto::MovedRequest>) -> Result<Response<proto::Blank>, Status> {
+    async fn moved(&self, request: Request<proto::AddressChangeRequest>) -> Result<Response<proto::Blank>, Status> {
         let node = self.authenticate_member(&request)?;
         self.cluster.handle_address_change(node, &request.into_inner().address).await?;
         Ok(Response::new(proto::Blank {}))

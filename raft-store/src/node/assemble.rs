@@ -296,9 +296,9 @@ impl NodeBuilder {
         }
         let machine = StateMachine::open(Arc::clone(&database), self.env.clone(), Arc::clone(&sealer) as _)?;
         let shared = Arc::clone(&machine.0);
-        let (found, known) = (shared.progress.lock().position.level.0, ClusterLevel::SUPPORTED.0);
-        if found > known {
-            return Err(StartError::UnsupportedLevel { found, supported: known });
+        let (found, supported) = (shared.progress.lock().position.level.0, ClusterLevel::SUPPORTED.0);
+        if found > supported {
+            return Err(StartError::UnsupportedLevel { found, supported });
         }
         let gate = Arc::new(PeerGate::default());
         let table_observer = InternalTableObserver {
@@ -364,7 +364,7 @@ impl NodeBuilder {
             .chain(crate::trust::TABLES);
         let tables: Vec<TableDescriptor> =
             internal_tables.chain(crate::agreement::TABLES).chain(self.options.tables.iter().copied()).collect();
-        let known = tables.iter().map(|table| table.id).collect();
+        let table_ids = tables.iter().map(|table| table.id).collect();
         let peers = Arc::new(PeerDirectory::default());
         let disk_admission = DiskAdmission {
             node: self.node,
@@ -373,8 +373,14 @@ impl NodeBuilder {
             env: self.env.clone(),
             exempt_tables: tables.iter().filter(|table| table.writable_when_disk_full).map(|table| table.id).collect(),
         };
-        let proposer =
-            Proposer::start(raft.clone(), Arc::clone(&shared), Arc::clone(&offsets), self.node, known, disk_admission);
+        let proposer = Proposer::start(
+            raft.clone(),
+            Arc::clone(&shared),
+            Arc::clone(&offsets),
+            self.node,
+            table_ids,
+            disk_admission,
+        );
         let forwarder = ProposalForwarder::new(self.node, proposer.clone(), Arc::clone(&channels));
         let time = LeaderClock::new(self.node, Arc::clone(&shared), Arc::clone(&offsets));
         let leader_reads = LeaderReads { raft: raft.clone(), acks, time };

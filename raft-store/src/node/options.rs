@@ -89,7 +89,7 @@ pub enum DataDirState {
 
 /// The remedy when a node's data must not be served.
 pub const REJOIN_ADVICE: &str = "This node must not serve again under its old ID: run `woadctl cluster rejoin NODE` on a \
-    healthy node, then `woad rejoin` on this one (docs/runbook.md, \"A damaged node\")";
+    healthy node, then `woad rejoin` on this one (docs/operate/runbook.md, \"A damaged node\")";
 
 /// The reason a node could not be initialised, joined to a cluster or started.
 #[derive(Debug, thiserror::Error)]
@@ -98,7 +98,7 @@ pub enum StartError {
     #[error(transparent)]
     Io(#[from] io::Error),
     /// Another process is using the data directory.
-    #[error("another process uses the data folder {0}")]
+    #[error("another process uses the data directory {0}")]
     Locked(PathBuf),
     /// The database is not usable.
     #[error(transparent)]

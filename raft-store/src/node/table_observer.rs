@@ -9,6 +9,9 @@ use crate::machine::StateObserver;
 use crate::net::PeerGate;
 use crate::trust::{KeyringSealer, keyring};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "raft_store::node::follower";
+
 /// Applies changes in the internal tables to the sealer and the peer gate.
 pub(super) struct InternalTableObserver {
     pub(super) node: u64,
@@ -22,16 +25,16 @@ impl StateObserver for InternalTableObserver {
         let view = match View::open(kv, &*self.sealer, Timestamp(0)) {
             Ok(view) => view,
             Err(error) => {
-                tracing::error!(%error, "failed to read the state");
+                tracing::error!(target: LOG_TARGET, %error, "failed to read the state");
                 return;
             }
         };
         match removed_node_ids(&view) {
             Ok(removed) => self.gate.set_removed(removed),
-            Err(error) => tracing::error!(%error, "failed to read the node records"),
+            Err(error) => tracing::error!(target: LOG_TARGET, %error, "failed to read the node records"),
         }
         if let Err(error) = self.open_keyring(&view) {
-            tracing::error!(%error, "this node is sealed");
+            tracing::error!(target: LOG_TARGET, %error, "this node is sealed");
         }
     }
 }

@@ -7,8 +7,8 @@ use raft_store_core::apply::ApplyVerdict;
 use raft_store_core::limits::{MAX_IN_FLIGHT, MAX_RETRIES, MAX_WAITING};
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
 use raft_store_core::{
-    AbortError, AttemptId, Freshness as Wanted, Mutant, Revision, StoreError, StoreRequest, StoreResponse, Timestamp,
-    Tx, TxDecision, View, layout, wire,
+    AbortError, AttemptId, Freshness, Mutant, Revision, StoreError, StoreRequest, StoreResponse, Timestamp, Tx,
+    TxDecision, View, layout, wire,
 };
 use tokio::sync::{OwnedMutexGuard, Semaphore, SemaphorePermit};
 use tokio::time::{Instant, timeout_at};
@@ -22,7 +22,7 @@ use crate::clock::ClockSample;
 use crate::env::SharedEnv;
 use crate::machine::SharedState;
 use crate::metrics::StoreMetrics;
-use crate::proto::RefusalKind;
+use crate::proto::RejectionKind;
 
 /// How long a linearizable read waits for a quorum. A new leader is elected within 1.5 s, so a leader change only
 /// delays a read; without a quorum, the read fails within two seconds.
@@ -184,16 +184,16 @@ impl ReplicatedBackend {
             self.metrics.record_commit_latency(started.elapsed());
             let applied = match submit_result {
                 SubmitOutcome::Applied(applied) => applied,
-                SubmitOutcome::Rejected(RefusalKind::RefusalLevel, _) => {
+                SubmitOutcome::Rejected(RejectionKind::RefusalLevel, _) => {
                     self.back_off(&mut retries, None, deadline).await?;
                     continue;
                 }
-                SubmitOutcome::Rejected(RefusalKind::RefusalLate | RefusalKind::RefusalDeadlineTooFar, stamp) => {
+                SubmitOutcome::Rejected(RejectionKind::RefusalLate | RejectionKind::RefusalDeadlineTooFar, stamp) => {
                     self.shared.clock.reset(stamp);
                     self.back_off(&mut retries, None, deadline).await?;
                     continue;
                 }
-                SubmitOutcome::Rejected(RefusalKind::RefusalFull, _) => return Err(StoreError::Full),
+                SubmitOutcome::Rejected(RejectionKind::RefusalFull, _) => return Err(StoreError::Full),
                 SubmitOutcome::Rejected(kind, _) => {
                     tracing::error!(?kind, "the leader rejected a proposal");
                     return Err(StoreError::Stopped);
@@ -278,16 +278,16 @@ impl ReplicatedBackend {
     pub(super) async fn read(
         &self,
         cx: &StoreRequest,
-        freshness: Wanted,
+        freshness: Freshness,
         f: &mut ViewFn<'_>,
     ) -> Result<StoreResponse<()>, StoreError> {
         match freshness {
-            Wanted::Local => {
+            Freshness::Local => {
                 let age = self.freshness.age().unwrap_or(Duration::MAX);
                 let revision = self.read_local(f, Revision(0))?;
                 Ok(StoreResponse { value: (), revision, age })
             }
-            Wanted::AtLeast(min_revision) => {
+            Freshness::AtLeast(min_revision) => {
                 // A view shows a batch shortly before its index is published as applied, and the minimum revision may
                 // come from such a view.
                 if self.shared.applied_index() < min_revision && self.read_local(&mut |_| Ok(()), min_revision).is_err()
@@ -301,21 +301,21 @@ impl ReplicatedBackend {
                 let revision = self.read_local(f, min_revision)?;
                 Ok(StoreResponse { value: (), revision, age: self.freshness.age().unwrap_or(Duration::MAX) })
             }
-            Wanted::Linearizable if Mutant::StaleIntrospection.is_active() => {
+            Freshness::Linearizable if Mutant::StaleIntrospection.is_active() => {
                 let revision = self.read_local(f, Revision(0))?;
                 Ok(StoreResponse { value: (), revision, age: Duration::ZERO })
             }
-            Wanted::Linearizable if Mutant::ViewBeforeWait.is_active() => {
+            Freshness::Linearizable if Mutant::ViewBeforeWait.is_active() => {
                 let revision = self.read_local(f, Revision(0))?;
                 self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(cx.timeout)).await?;
                 Ok(StoreResponse { value: (), revision, age: Duration::ZERO })
             }
-            Wanted::Linearizable => {
+            Freshness::Linearizable => {
                 let index = self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(cx.timeout)).await?;
                 let revision = self.read_local(f, index)?;
                 Ok(StoreResponse { value: (), revision, age: Duration::ZERO })
             }
-            Wanted::Issuing { grace } => self.read_issuing(cx, grace, f).await,
+            Freshness::Issuing { grace } => self.read_issuing(cx, grace, f).await,
         }
     }
 
@@ -361,7 +361,7 @@ impl Backend for ReplicatedBackend {
     fn view<'a>(
         &'a self,
         cx: &'a StoreRequest,
-        freshness: Wanted,
+        freshness: Freshness,
         f: &'a mut ViewFn<'_>,
     ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         if self.quarantine.is_active() {

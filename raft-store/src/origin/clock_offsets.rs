@@ -42,11 +42,11 @@ impl ClockOffsets {
 
     /// Returns the lower median of the voters' offsets, if a majority has responded in the last ten seconds. Otherwise
     /// returns the last median.
-    pub(crate) fn median(&self, own: u64, voters: &[u64]) -> Option<i64> {
+    pub(crate) fn median(&self, local_node: u64, voters: &[u64]) -> Option<i64> {
         let now = self.env.boot_time();
         let mut samples = self.samples.lock();
         let own_offset = self.env.wall_ms().saturating_sub(to_millis(now));
-        samples.by_node.insert(own, (own_offset, now));
+        samples.by_node.insert(local_node, (own_offset, now));
         let mut offsets: Vec<i64> = voters
             .iter()
             .filter_map(|voter| samples.by_node.get(voter))
@@ -61,22 +61,22 @@ impl ClockOffsets {
     }
 
     /// Returns the offset of this node's wall clock from the median, in ms.
-    pub(crate) fn skew_ms(&self, own: u64, voters: &[u64]) -> Option<i64> {
-        let median = self.median(own, voters)?;
-        let own = self.env.wall_ms().saturating_sub(to_millis(self.env.boot_time()));
-        Some(own.saturating_sub(median))
+    pub(crate) fn skew_ms(&self, local_node: u64, voters: &[u64]) -> Option<i64> {
+        let median = self.median(local_node, voters)?;
+        let local_offset = self.env.wall_ms().saturating_sub(to_millis(self.env.boot_time()));
+        Some(local_offset.saturating_sub(median))
     }
 
     /// Returns how far the median is behind `time`, in ms. A leader's time is held at `time` for that long.
-    pub(crate) fn behind_ms(&self, own: u64, voters: &[u64], time: Timestamp) -> Option<u64> {
-        let now = to_millis(self.env.boot_time()).saturating_add(self.median(own, voters)?);
+    pub(crate) fn behind_ms(&self, local_node: u64, voters: &[u64], time: Timestamp) -> Option<u64> {
+        let now = to_millis(self.env.boot_time()).saturating_add(self.median(local_node, voters)?);
         Some(time.0.saturating_sub(u64::try_from(now).unwrap_or_default()))
     }
 
     /// Returns the next timestamp, which is never lower than the last one. Returns `None` if no median is known; the
     /// caller then repeats the last timestamp.
-    pub(crate) fn next_stamp(&self, own: u64, voters: &[u64], last: Timestamp) -> Option<Timestamp> {
-        let now = to_millis(self.env.boot_time()).saturating_add(self.median(own, voters)?);
+    pub(crate) fn next_stamp(&self, local_node: u64, voters: &[u64], last: Timestamp) -> Option<Timestamp> {
+        let now = to_millis(self.env.boot_time()).saturating_add(self.median(local_node, voters)?);
         Some(last.max(Timestamp(u64::try_from(now).unwrap_or_default())))
     }
 }

@@ -1,15 +1,15 @@
 //! Queues for conflicting transactions. Transactions that conflicted on the same key are retried one at a time
-//! (docs/store.md, rule 5).
+//! (docs/internals/store.md, rule 5).
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use tokio::sync::{Mutex as Turn, OwnedMutexGuard};
+use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard};
 
 /// This node's queues, by conflicting key.
 #[derive(Default)]
-pub(crate) struct ConflictQueues(Mutex<HashMap<Vec<u8>, Arc<Turn<()>>>>);
+pub(crate) struct ConflictQueues(Mutex<HashMap<Vec<u8>, Arc<AsyncMutex<()>>>>);
 
 impl ConflictQueues {
     /// Waits for the lock of a key. The caller must not hold the lock of another key.

@@ -135,7 +135,7 @@ async fn run_stream(
             }
         };
         while let Some(Ok(response)) = responses.next().await {
-            for rejection in response.refusals {
+            for rejection in response.rejections {
                 let sender = pending.lock().remove(&rejection.attempt);
                 if let Some(sender) = sender {
                     drop(sender.send(ProposalRejection::from_message(rejection)));
@@ -163,7 +163,7 @@ async fn send_batches(
         for item in queued.drain(..) {
             bytes += item.attempt.bytes.len();
             pending.lock().insert(item.attempt.id, item.rejection);
-            proposals.push(proto::Proposal { entry: item.attempt.bytes.to_vec(), again: item.attempt.is_resend });
+            proposals.push(proto::Proposal { entry: item.attempt.bytes.to_vec(), is_resend: item.attempt.is_resend });
             if bytes > BATCH_BYTES {
                 bytes = 0;
                 let batch = proto::ProposeBatch { proposals: std::mem::take(&mut proposals) };

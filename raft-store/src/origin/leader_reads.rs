@@ -1,4 +1,4 @@
-//! The leader's side of a `ReadIndexClient` (docs/store.md, rule 13).
+//! The leader's side of a `ReadIndexClient` (docs/internals/store.md, rule 13).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -43,7 +43,7 @@ impl LeaderReads {
     pub(crate) async fn read_index(&self) -> Result<(u64, Timestamp), LeaderReadError> {
         let (first_heartbeat, deadline) = (self.acks.next_number(), Instant::now() + QUORUM_TIMEOUT);
         // openraft chooses the index and sends the heartbeats. Its own confirmation also counts responses to appends,
-        // and reads must not depend on how it pairs those with their requests (docs/adr/0056).
+        // and reads must not depend on how it pairs those with their requests (docs/internals/adr/0056).
         let option = LinearizerOption::new(Some(Duration::ZERO), true).with_wait_timeout(QUORUM_TIMEOUT);
         let linearizer = self.raft.get_read_linearizer(option).await;
         let linearizer = linearizer.map_err(|error| LeaderReadError::Raft(error.to_string()))?;

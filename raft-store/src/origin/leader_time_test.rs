@@ -38,24 +38,24 @@ fn leader_time_follows_the_voters_but_never_precedes_the_last_timestamp() {
     let env = |wall_ms| SharedEnv(Arc::new(FrozenEnv { wall_ms }));
     let database = Arc::new(Database::open(dir.path()).unwrap());
     let StateMachine(shared) = StateMachine::open(database, env(0), Arc::new(PlainSealer)).unwrap();
-    let told = |wall_ms, voters: &[u64]| {
+    let leader_time = |wall_ms, voters: &[u64]| {
         let offsets = Arc::new(ClockOffsets::new(env(wall_ms)));
         LeaderClock::new(1, Arc::clone(&shared), offsets).current_time(voters).map(|time| time.0)
     };
     let last = 10 * HOUR_MS;
     shared.clock.observe(Timestamp(last));
 
-    assert_eq!(told(last - HOUR_MS, &[1]), Some(last), "voters whose clocks are behind hold the time");
+    assert_eq!(leader_time(last - HOUR_MS, &[1]), Some(last), "voters whose clocks are behind hold the time");
     shared.clock.reset(Timestamp(last + 2 * HOUR_MS));
-    assert_eq!(told(last - HOUR_MS, &[1]), Some(last));
+    assert_eq!(leader_time(last - HOUR_MS, &[1]), Some(last));
     assert_eq!(shared.clock.now(), Timestamp(last), "what a node reckoned by itself is put back");
 
-    assert_eq!(told(last + HOUR_MS, &[1]), Some(last + HOUR_MS), "after an outage");
+    assert_eq!(leader_time(last + HOUR_MS, &[1]), Some(last + HOUR_MS), "after an outage");
     assert_eq!(shared.clock.now(), Timestamp(last + HOUR_MS));
-    assert_eq!(told(last, &[1]), Some(last + HOUR_MS), "what was told is not taken back");
+    assert_eq!(leader_time(last, &[1]), Some(last + HOUR_MS), "what was told is not taken back");
     assert_eq!(shared.clock.now(), Timestamp(last + HOUR_MS));
 
-    assert_eq!(told(last + 3 * HOUR_MS, &[1, 2, 3]), None, "nothing is known of two voters of three");
+    assert_eq!(leader_time(last + 3 * HOUR_MS, &[1, 2, 3]), None, "nothing is known of two voters of three");
     assert_eq!(shared.clock.now(), Timestamp(last + HOUR_MS));
 }
 

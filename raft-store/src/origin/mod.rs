@@ -1,7 +1,7 @@
 //! Turns a closure into a committed transaction on the origin: the node that received the request.
 //!
 //! ```text
-//! transact ── evaluate on a local snapshot ── settle ── forward to the leader ── proposer ── Raft
+//! transact ── evaluate on a local snapshot ── submit ── forward to the leader ── proposer ── Raft
 //!     ▲                                          │                                            │
 //!     └────── conflict: wait, run again ─────────┴──────────── outcome from own apply ◄───────┘
 //! ```

@@ -18,7 +18,7 @@ use tokio::sync::mpsc;
 use super::clock_offsets::ClockOffsets;
 use super::disk_admission::DiskAdmission;
 use crate::machine::{Raft, SharedState};
-use crate::proto::{self, RefusalKind};
+use crate::proto::{self, RejectionKind};
 use crate::types::{CallbackResponder, LeaderId, Proposal};
 
 /// Maximum number of proposals queued for the proposer. Further ones wait at their origins.
@@ -44,17 +44,17 @@ pub(crate) struct IncomingProposal {
 #[derive(Clone, Debug)]
 pub(crate) struct ProposalRejection {
     pub(crate) attempt: Vec<u8>,
-    pub(crate) kind: RefusalKind,
+    pub(crate) kind: RejectionKind,
     pub(crate) stamp: Timestamp,
 }
 
 impl ProposalRejection {
-    pub(crate) fn into_message(self) -> proto::Refusal {
-        proto::Refusal { attempt: self.attempt, kind: self.kind as i32, stamp_ms: self.stamp.0 }
+    pub(crate) fn into_message(self) -> proto::Rejection {
+        proto::Rejection { attempt: self.attempt, kind: self.kind as i32, stamp_ms: self.stamp.0 }
     }
 
-    pub(crate) fn from_message(message: proto::Refusal) -> Self {
-        let kind = RefusalKind::try_from(message.kind).unwrap_or(RefusalKind::RefusalUnknown);
+    pub(crate) fn from_message(message: proto::Rejection) -> Self {
+        let kind = RejectionKind::try_from(message.kind).unwrap_or(RejectionKind::RefusalUnknown);
         Self { attempt: message.attempt, kind, stamp: Timestamp(message.stamp_ms) }
     }
 }
@@ -149,7 +149,7 @@ struct StampedProposal {
 }
 
 impl StampedProposal {
-    fn reject(self, kind: RefusalKind) {
+    fn reject(self, kind: RejectionKind) {
         drop(self.rejections.try_send(ProposalRejection { attempt: self.attempt, kind, stamp: self.stamp }));
     }
 }
@@ -162,7 +162,7 @@ impl ProposerTask {
             let voters: Vec<u64> = self.raft.voter_ids().collect();
             let level = self.shared.level();
             let Some(leader) = leader else {
-                batch.drain(..).for_each(|incoming| self.reject(&incoming, RefusalKind::RefusalNotLeader));
+                batch.drain(..).for_each(|incoming| self.reject(&incoming, RejectionKind::RefusalNotLeader));
                 continue;
             };
             let mut stamped = Vec::with_capacity(batch.len());
@@ -200,7 +200,7 @@ impl ProposerTask {
         self.raft.as_leader().ok().map(|current| *current.leader_id()).filter(|current| *current == leader)
     }
 
-    fn reject(&self, incoming: &IncomingProposal, kind: RefusalKind) {
+    fn reject(&self, incoming: &IncomingProposal, kind: RejectionKind) {
         let rejection = ProposalRejection { attempt: incoming.entry.attempt.clone(), kind, stamp: self.last_stamp };
         // A full channel means that the origin is not reading rejections. It will resend.
         drop(incoming.rejections.try_send(rejection));
@@ -213,7 +213,7 @@ impl ProposerTask {
         incoming: &IncomingProposal,
         level: ClusterLevel,
         voters: &[u64],
-    ) -> Option<RefusalKind> {
+    ) -> Option<RejectionKind> {
         let entry = &incoming.entry;
         // The state machine cannot skip an entry that it does not understand, so a malformed entry in the log would
         // stop every node.
@@ -221,31 +221,31 @@ impl ProposerTask {
         if let Err(MalformedEntryError::Table(table)) = malformed {
             tracing::warn!(origin = incoming.origin, %table, "a proposal writes to a table that this version does not know");
             self.newer_origin.store(incoming.origin, Ordering::SeqCst);
-            return Some(RefusalKind::RefusalUnknownTable);
+            return Some(RejectionKind::RefusalUnknownTable);
         }
         if malformed.is_err() || incoming.encoded_len > MAX_ENTRY_BYTES {
             tracing::error!(origin = incoming.origin, ?malformed, "rejected a malformed proposal");
-            return Some(RefusalKind::RefusalMalformed);
+            return Some(RejectionKind::RefusalMalformed);
         }
         if entry.deadline_ms > self.last_stamp.0.saturating_add(MAX_DEADLINE_MS) {
-            return Some(RefusalKind::RefusalDeadlineTooFar);
+            return Some(RejectionKind::RefusalDeadlineTooFar);
         }
         if incoming.is_resend {
             if Mutant::EarlyConflict.is_active()
                 && self.shared.view().is_ok_and(|view| matches!(find_early_conflict(&view, entry), Ok(Some(_))))
             {
-                return Some(RefusalKind::RefusalLevel);
+                return Some(RejectionKind::RefusalLevel);
             }
             return None;
         }
         if entry.deadline_ms < self.last_stamp.0 {
-            return Some(RefusalKind::RefusalLate);
+            return Some(RejectionKind::RefusalLate);
         }
         if entry.level != level.0 {
-            return Some(RefusalKind::RefusalLevel);
+            return Some(RejectionKind::RefusalLevel);
         }
         if self.disk_admission.should_reject(entry, voters) {
-            return Some(RefusalKind::RefusalFull);
+            return Some(RejectionKind::RefusalFull);
         }
         None
     }
@@ -264,15 +264,15 @@ impl ProposerTask {
 
     async fn propose(&self, leader: LeaderId, proposal: StampedProposal) {
         if self.paused.load(Ordering::SeqCst) {
-            proposal.reject(RefusalKind::RefusalBusy);
+            proposal.reject(RejectionKind::RefusalBusy);
             return;
         }
         let StampedProposal { bytes, attempt, rejections, stamp } = proposal;
         let responder = CallbackResponder::new(move |result: openraft::raft::ClientWriteResult<_>| {
             let kind = match result {
                 Ok(_) => return,
-                Err(ClientWriteError::ForwardToLeader(_)) => RefusalKind::RefusalNotLeader,
-                Err(_) => RefusalKind::RefusalDiscarded,
+                Err(ClientWriteError::ForwardToLeader(_)) => RejectionKind::RefusalNotLeader,
+                Err(_) => RejectionKind::RefusalDiscarded,
             };
             drop(rejections.try_send(ProposalRejection { attempt, kind, stamp }));
         });

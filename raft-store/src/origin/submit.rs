@@ -1,4 +1,4 @@
-//! Sends an attempt until its outcome is known (docs/store.md, rules 7 and 8).
+//! Sends an attempt until its outcome is known (docs/internals/store.md, rules 7 and 8).
 
 use openraft::async_runtime::WatchReceiver;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use super::forward::{EncodedAttempt, ProposalForwarder, ProposalSender, RejectionReceiver};
 use super::proposer::ProposalRejection;
 use crate::machine::{Raft, SharedState};
-use crate::proto::RefusalKind;
+use crate::proto::RejectionKind;
 use crate::types::Vote;
 
 /// An attempt without an outcome is resent after this interval, because a stream may have broken unnoticed.
@@ -30,7 +30,7 @@ pub(super) enum SubmitOutcome {
     /// The attempt was applied, with this result.
     Applied(AppliedEntry),
     /// The attempt was rejected and none of its sends was appended, so it had no effect.
-    Rejected(RefusalKind, Timestamp),
+    Rejected(RejectionKind, Timestamp),
     /// The deadline passed before any send could have been appended, so the attempt had no effect.
     NotSent,
     /// The deadline passed, and a send may have been appended.
@@ -87,7 +87,7 @@ impl<S: ProposalSender> AttemptSubmitter<S> {
                 }
             };
             match status {
-                SendStatus::Rejected(ProposalRejection { kind: RefusalKind::RefusalDiscarded, .. })
+                SendStatus::Rejected(ProposalRejection { kind: RejectionKind::RefusalDiscarded, .. })
                     if Mutant::DiscardedRejected.is_active() =>
                 {
                     return SubmitOutcome::NotSent;
@@ -95,7 +95,9 @@ impl<S: ProposalSender> AttemptSubmitter<S> {
                 SendStatus::Rejected(rejection) if is_definite_rejection(rejection.kind) => {
                     let is_retryable = matches!(
                         rejection.kind,
-                        RefusalKind::RefusalNotLeader | RefusalKind::RefusalBusy | RefusalKind::RefusalUnknownTable
+                        RejectionKind::RefusalNotLeader
+                            | RejectionKind::RefusalBusy
+                            | RejectionKind::RefusalUnknownTable
                     );
                     if !is_retryable && (!in_doubt || Mutant::EarlyConflict.is_active()) {
                         return SubmitOutcome::Rejected(rejection.kind, rejection.stamp);
@@ -176,8 +178,8 @@ enum SendStatus {
 
 /// Returns whether a rejection proves that this send was not appended. A leader running a newer version may send a
 /// rejection whose meaning is unknown.
-const fn is_definite_rejection(kind: RefusalKind) -> bool {
-    !matches!(kind, RefusalKind::RefusalDiscarded | RefusalKind::RefusalUnknown)
+const fn is_definite_rejection(kind: RejectionKind) -> bool {
+    !matches!(kind, RejectionKind::RefusalDiscarded | RejectionKind::RefusalUnknown)
 }
 
 /// Derives an attempt's result from the state machine's verdict. If the attempt may have been sent twice, a negative

@@ -13,7 +13,7 @@ use crate::single_node::start_single_node;
 /// The scripted behaviour of one send.
 #[derive(Clone, Copy)]
 enum SendBehaviour {
-    Rejected(RefusalKind),
+    Rejected(RejectionKind),
     /// The stream breaks.
     Lost,
     /// The send never gets past the queue.
@@ -93,14 +93,14 @@ impl Fixture {
         let deadline = Instant::now() + Duration::from_millis(120);
         let outcome = submitter.submit(&wire::TxEntry::default(), ATTEMPT, deadline).await;
         assert!(Instant::now() < deadline + Duration::from_secs(2), "not long after its deadline");
-        assert!(submitter.shared.waiters.pending().is_empty(), "nobody waits any more");
+        assert!(submitter.shared.waiters.pending().is_empty(), "no waiter is left");
         (outcome, submitter.forwarder.resend_flags.into_inner())
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn rejected_means_that_no_send_was_appended() {
-    use RefusalKind::{RefusalBusy, RefusalDiscarded, RefusalFull, RefusalLate, RefusalNotLeader, RefusalUnknown};
+    use RejectionKind::{RefusalBusy, RefusalDiscarded, RefusalFull, RefusalLate, RefusalNotLeader, RefusalUnknown};
     let fixture = Fixture::new().await;
 
     let (outcome, resend_flags) = fixture.submit(&[SendBehaviour::Rejected(RefusalLate)]).await;

@@ -261,14 +261,14 @@ fn collect_cluster_keys(
     current_key: &ClusterKey,
     bundle: &RecoveryBundle,
 ) -> Result<Vec<ClusterKey>, RestoreError> {
-    let mut known: Vec<ClusterKey> = vec![current_key.clone()];
+    let mut distinct_keys: Vec<ClusterKey> = vec![current_key.clone()];
     let stored = last.view(earlier_keys::list)?;
     for key in std::iter::once(&bundle.cluster_key).chain(&stored).chain(&bundle.earlier_keys) {
-        if known.iter().all(|known| known.id() != key.id()) {
-            known.push(key.clone());
+        if distinct_keys.iter().all(|distinct_keys| distinct_keys.id() != key.id()) {
+            distinct_keys.push(key.clone());
         }
     }
-    Ok(known)
+    Ok(distinct_keys)
 }
 
 /// Converts the state at the restore point into the new cluster's state.

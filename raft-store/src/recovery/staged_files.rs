@@ -12,6 +12,9 @@ use crate::disk::Sentinel;
 use crate::node::{self, NodeOptions, StartError};
 use crate::trust::{ClusterId, NodeIdentity};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "raft_store::recovery::settle";
+
 /// The staging directory within the data directory.
 const STAGING_DIR: &str = "recovery";
 
@@ -87,7 +90,7 @@ pub(super) fn finish_interrupted(options: &NodeOptions) -> Result<(), StartError
     database.close();
     drop(database);
     if owner.is_some() && stored_owner? == owner {
-        tracing::warn!("finishing an interrupted recovery");
+        tracing::warn!(target: LOG_TARGET, "finishing an interrupted recovery");
         return staged.install(options);
     }
     Ok(remove_dir_if_exists(&staged.0)?)

@@ -237,8 +237,8 @@ impl SurvivorReport {
     /// Returns the most advanced voter that responded, if it has applied more than this node's whole log.
     #[must_use]
     pub fn find_more_advanced_voter(&self) -> Option<&VoterStatus> {
-        let own = (self.last_term, self.last_index);
-        self.other_voters.iter().filter(|voter| voter.applied > Some(own)).max_by_key(|voter| voter.applied)
+        let local_position = (self.last_term, self.last_index);
+        self.other_voters.iter().filter(|voter| voter.applied > Some(local_position)).max_by_key(|voter| voter.applied)
     }
 
     /// Returns the lower bound of the revisions of the next incarnation.

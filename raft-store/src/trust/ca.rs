@@ -4,7 +4,7 @@ use std::{fmt, iter};
 
 use aws_lc_rs::digest::{SHA256, digest};
 use data_encoding::HEXLOWER;
-use raft_store_core::{NodeId, Timestamp};
+use raft_store_core::{DAY_MS, NodeId, Timestamp};
 use rcgen::string::Ia5String;
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer,
@@ -21,7 +21,6 @@ use super::p256::{InvalidKeyError, P256Key};
 use super::peer_identity::PeerIdentity;
 use super::x509;
 
-const DAY_MS: u64 = 24 * 3600 * 1000;
 /// The CA's lifetime: ten years. The CA is replaced by a rotation, not because it expires.
 pub const CA_LIFETIME_MS: u64 = 3653 * DAY_MS;
 /// A node certificate's lifetime: ninety days. Renewal at two thirds leaves an operator a month to notice that it is

@@ -207,7 +207,7 @@ mod tests {
         };
         let many = vec!["10.0.0.1:1"; MAX_ADDRESSES + 1].join(",");
         let b64 = |text: &str| URL_SAFE_NO_PAD.encode(text);
-        for (what, wrong) in [
+        for (case, wrong) in [
             ("empty", String::new()),
             ("dots", "....".to_owned()),
             ("version", with(0, "woad2")),
@@ -236,7 +236,7 @@ mod tests {
             ("addresses not UTF-8", with(4, &URL_SAFE_NO_PAD.encode([0xff; 8]))),
             ("huge", format!("{}{}", *text, "A".repeat(MAX_TOKEN_BYTES))),
         ] {
-            assert_eq!(wrong.parse::<JoinToken>().err(), Some(ParseJoinTokenError), "{what}");
+            assert_eq!(wrong.parse::<JoinToken>().err(), Some(ParseJoinTokenError), "{case}");
         }
     }
 

@@ -1,4 +1,4 @@
-//! Certificates, keys and secrets of the cluster (docs/store.md, rules 21 and 22).
+//! Certificates, keys and secrets of the cluster (docs/internals/store.md, rules 21 and 22).
 //!
 //! One certificate authority (CA), created with the cluster, issues a certificate to every node: [`ca`], [`identity`].
 //! Peers authenticate each other only by these certificates: [`peer_tls`]. A new node presents a single-use token

@@ -95,14 +95,14 @@ fn self_signed(of: u8, node: u64) -> (Vec<CertificateDer<'static>>, Vec<u8>) {
 fn expect_certificate_error(result: Result<ConnectionPair, Error>) -> CertificateError {
     match result {
         Err(Error::InvalidCertificate(error)) => error,
-        Err(other) => panic!("refused for another reason: {other}"),
+        Err(other) => panic!("rejected for another reason: {other}"),
         Ok(_) => panic!("handshake held"),
     }
 }
 
 fn expect_rejection(result: Result<ConnectionPair, Error>) -> PeerCertificateError {
     let error = result.err().expect("handshake held");
-    peer_certificate_error(&error).unwrap_or_else(|| panic!("refused for another reason: {error}")).clone()
+    peer_certificate_error(&error).unwrap_or_else(|| panic!("rejected for another reason: {error}")).clone()
 }
 
 #[test]

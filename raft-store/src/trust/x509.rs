@@ -14,8 +14,8 @@ pub(crate) fn split(mut der: &[u8]) -> Option<Vec<CertificateDer<'static>>> {
     let mut out = Vec::new();
     while !der.is_empty() {
         let (rest, _) = X509Certificate::from_der(der).ok()?;
-        let (one, _) = der.split_at_checked(der.len().checked_sub(rest.len())?)?;
-        out.push(CertificateDer::from(one.to_vec()));
+        let (certificate, _) = der.split_at_checked(der.len().checked_sub(rest.len())?)?;
+        out.push(CertificateDer::from(certificate.to_vec()));
         der = rest;
     }
     (!out.is_empty()).then_some(out)

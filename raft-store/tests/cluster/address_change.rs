@@ -47,8 +47,8 @@ async fn when_all_addresses_change_configuring_one_member_is_enough() {
         member.stop().await;
         change_address(member);
     }
-    let given = |at: usize| (at as u64 + 1, members[at].options.peer_advertise.clone());
-    members[0].options.peer_addresses = BTreeMap::from([given(1), given(2)]);
+    let advertised = |at: usize| (at as u64 + 1, members[at].options.peer_advertise.clone());
+    members[0].options.peer_addresses = BTreeMap::from([advertised(1), advertised(2)]);
     for member in &mut members {
         member.start().await;
     }
@@ -68,7 +68,7 @@ async fn when_all_addresses_change_configuring_one_member_is_enough() {
 #[tokio::test(flavor = "multi_thread")]
 async fn address_at_which_a_member_does_not_respond_is_not_accepted() {
     let mut members = start_cluster(|_| {}).await;
-    let known = known_addresses(&members[0]);
+    let recorded = known_addresses(&members[0]);
     let dummy_listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     members[2].stop().await;
     members[2].options.peer_advertise = dummy_listener.local_addr().unwrap().to_string();
@@ -79,7 +79,7 @@ async fn address_at_which_a_member_does_not_respond_is_not_accepted() {
     }
     assert!(insert(&members[1].store(), 1, new_item(1)).await.unwrap());
     assert_eq!(get(&members[2].store(), Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
-    assert_eq!(known_addresses(&members[2]), known);
+    assert_eq!(known_addresses(&members[2]), recorded);
     for member in &mut members {
         member.stop().await;
     }

@@ -136,8 +136,8 @@ async fn equal_replicas_agree_during_writes() {
     let at = start_verification(&members).await;
     wait_until_all_report(&members, at, AgreementOutcome::Agreed).await;
     writes.await.unwrap();
-    let seen = control(&members[2]).agreement();
-    assert_eq!(seen.verified.0, at.0);
+    let observed = control(&members[2]).agreement();
+    assert_eq!(observed.verified.0, at.0);
     assert!(members.iter().all(|member| !is_quarantined(member)));
     stop_all(members).await;
 }
@@ -153,9 +153,9 @@ async fn altered_replica_is_quarantined_even_after_a_restart() {
     wait_until_all_report(&members, at, AgreementOutcome::Minority).await;
     let node = control(&members[altered]).status().node;
     let round = control(&members[wait_for_leader(&members).await]).agreement().round.unwrap();
-    for asked in &round.participants {
-        let expected = if asked.node == node { ReplicaVerdict::Differs } else { ReplicaVerdict::Agrees };
-        assert_eq!(evaluate_replica(asked, &round.participants), expected, "{:?}", asked.node);
+    for participant in &round.participants {
+        let expected = if participant.node == node { ReplicaVerdict::Differs } else { ReplicaVerdict::Agrees };
+        assert_eq!(evaluate_replica(participant, &round.participants), expected, "{:?}", participant.node);
     }
     wait_until("it leaves", || is_quarantined(&members[altered])).await;
     assert!(
@@ -189,7 +189,7 @@ async fn altered_leader_transfers_leadership_before_quarantine() {
     let at = start_verification(&members).await;
     wait_until_all_report(&members, at, AgreementOutcome::Minority).await;
     wait_until("it leaves", || is_quarantined(&members[altered])).await;
-    assert_ne!(control(&members[altered]).status().state, "leader", "somebody else leads by then");
+    assert_ne!(control(&members[altered]).status().state, "leader", "another member is the leader by then");
     wait_until("another leads", || members.iter().any(|member| control(member).status().state == "leader")).await;
     assert_ne!(wait_for_leader(&members).await, altered);
     assert!(insert(&members[(altered + 1) % 3].store(), 9, new_item(9)).await.unwrap());
@@ -270,8 +270,8 @@ async fn corrupt_block_is_detected_and_its_node_leaves_service() {
     wait_until_all_report(&members, at, AgreementOutcome::Minority).await;
     let node: NodeId = control(&members[bad]).status().node;
     let round = control(&members[wait_for_leader(&members).await]).agreement().round.unwrap();
-    let asked = round.participants.iter().find(|asked| asked.node == node).unwrap();
-    assert_eq!(evaluate_replica(asked, &round.participants), ReplicaVerdict::Damaged, "{asked:?}");
+    let participant = round.participants.iter().find(|participant| participant.node == node).unwrap();
+    assert_eq!(evaluate_replica(participant, &round.participants), ReplicaVerdict::Damaged, "{participant:?}");
     wait_until("it leaves", || is_quarantined(&members[bad])).await;
     assert!(members.iter().enumerate().all(|(other, member)| other == bad || !is_quarantined(member)));
     stop_all(members).await;

@@ -177,7 +177,7 @@ async fn new_bundle_opens_earlier_backups_and_old_bundle_opens_no_later_ones() {
     member.stop().await;
 
     assert!(matches!(restore(&member, &after, ReplayLimit::End, &old), Err(RestoreError::Key(_))));
-    assert!(member.options.data_dir.join("member").exists(), "a refusal changes nothing");
+    assert!(member.options.data_dir.join("member").exists(), "a rejected request changes nothing");
     let restored = restore(&member, &before, ReplayLimit::End, &new).unwrap();
     // The new cluster's bundle opens the backups of the previous cluster, whichever key they were sealed with.
     let earlier: Vec<_> = restored.bundle.earlier_keys.iter().map(raft_store::trust::ClusterKey::id).collect();
@@ -203,7 +203,7 @@ async fn log_needed_by_backups_is_retained_up_to_a_limit() {
     let status = || member.node().control().status();
     let store = member.store();
     let mut id = 0;
-    let mut write_until = async |what: &str, done: &dyn Fn() -> bool| {
+    let mut write_until = async |description: &str, done: &dyn Fn() -> bool| {
         for _ in 0..2000 {
             if done() {
                 return;
@@ -212,7 +212,7 @@ async fn log_needed_by_backups_is_retained_up_to_a_limit() {
             assert!(insert(&store, id, new_item(id)).await.unwrap());
             tokio::time::sleep(std::time::Duration::from_millis(5)).await;
         }
-        panic!("never: {what}");
+        panic!("never: {description}");
     };
     let snapshot = status().snapshot;
     write_until("a snapshot that would allow a purge", &|| status().snapshot > snapshot.max(after) + 200).await;

@@ -7,13 +7,12 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use raft_store::trust::ca::CertificateRequest;
 use raft_store::trust::{NodeIdentity, NodeKey, PeerIdentity};
 use raft_store::{RecoveryBundle, StartError};
-use raft_store_core::{Freshness, Timestamp};
+use raft_store_core::{DAY_MS, Freshness, Timestamp};
 
 use crate::fixture::{
     TestMember, get, insert, new_item, start_cluster, start_cluster_with_bundle, wait_for_leader, wait_until,
 };
 
-const DAY_MS: u64 = 24 * 3600 * 1000;
 /// Long enough for three nodes to form a cluster, and short enough to wait for the expiry.
 const SHORT_LIFETIME: Duration = Duration::from_secs(4);
 
@@ -103,7 +102,7 @@ async fn only_the_node_that_cannot_renew_drops_out_and_it_recovers_without_a_res
     assert!(get(&members[out].store(), Freshness::Linearizable, 1).await.is_err());
     let status = members[out].node().control().status();
     assert!(status.trust.certificate_expires < now() && status.sealed);
-    assert_eq!(members[out].node().health().quorum_age, None, "it hears nobody");
+    assert_eq!(members[out].node().health().quorum_age, None, "it hears from no peer");
     let term = members[leader].node().control().status().term;
 
     fs::rename(&aside, &key).unwrap();
@@ -112,7 +111,7 @@ async fn only_the_node_that_cannot_renew_drops_out_and_it_recovers_without_a_res
     wait_until("it hears the leader", || members[out].node().control().status().leader.is_some()).await;
     assert!(insert(&store, 2, new_item(2)).await.unwrap());
     assert_eq!(get(&store, Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
-    assert_eq!(members[leader].node().control().status().term, term, "it disturbed nobody");
+    assert_eq!(members[leader].node().control().status().term, term, "it caused no election");
     for member in &mut members {
         member.stop().await;
     }

@@ -17,8 +17,8 @@ fn record_count() -> u64 {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn writes_proceed_between_sweep_steps_during_a_mass_expiry() {
-    let mut one = init_member(|_| {}).await;
-    let store = one.store();
+    let mut node1 = init_member(|_| {}).await;
+    let store = node1.store();
     let records = record_count();
     // All records expire at the same time, after the last of them has been written.
     let lifetime_ms = 2_000 + records / 2;
@@ -60,5 +60,5 @@ async fn writes_proceed_between_sweep_steps_during_a_mass_expiry() {
         start.elapsed()
     );
     assert!(writes * 2 >= steps, "{writes} writes in {steps} steps");
-    one.stop().await;
+    node1.stop().await;
 }

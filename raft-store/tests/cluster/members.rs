@@ -42,9 +42,9 @@ async fn single_member_can_reread_a_revision_that_it_has_read() {
     });
     let (store, request) = (member.store(), StoreRequest::new("test"));
     while !writes.is_finished() {
-        let seen = store.view(&request, Freshness::Linearizable, |view| Ok(view.revision())).await.unwrap().value;
-        let again = store.view(&request, Freshness::AtLeast(seen), |view| Ok(view.revision())).await;
-        assert!(again.unwrap().value >= seen);
+        let observed = store.view(&request, Freshness::Linearizable, |view| Ok(view.revision())).await.unwrap().value;
+        let again = store.view(&request, Freshness::AtLeast(observed), |view| Ok(view.revision())).await;
+        assert!(again.unwrap().value >= observed);
     }
     writes.await.unwrap();
     member.stop().await;
@@ -205,37 +205,37 @@ async fn learner_that_joins_after_log_compaction_reads_the_same_data() {
         options.compaction.snapshot_bytes = 16 * 1024;
         options.compaction.keep_bytes = 1024;
     };
-    let mut one = init_member(small).await;
+    let mut node1 = init_member(small).await;
     let purged = |member: &crate::fixture::TestMember| member.node.as_ref().unwrap().control().status().purged;
     let mut written = 0;
     // The newest log entries are retained for followers, so it takes more writes until these are purged.
-    while written < 400 || purged(&one) < 100 {
-        assert!(insert(&one.store(), written, new_item(written)).await.unwrap());
+    while written < 400 || purged(&node1) < 100 {
+        assert!(insert(&node1.store(), written, new_item(written)).await.unwrap());
         written += 1;
     }
-    let mut two = join_member(&one, small).await;
+    let mut node2 = join_member(&node1, small).await;
     wait_until("the second votes", || {
-        let status = two.node.as_ref().unwrap().control().status();
+        let status = node2.node.as_ref().unwrap().control().status();
         status.members.iter().filter(|member| member.voter).count() == 2
     })
     .await;
     for id in written..written + 20 {
-        assert!(insert(&two.store(), id, new_item(id)).await.unwrap());
+        assert!(insert(&node2.store(), id, new_item(id)).await.unwrap());
     }
     for id in 0..written + 20 {
-        let at_one = get(&one.store(), Freshness::Linearizable, id).await.unwrap();
-        let at_two = get(&two.store(), Freshness::Linearizable, id).await.unwrap();
+        let at_one = get(&node1.store(), Freshness::Linearizable, id).await.unwrap();
+        let at_two = get(&node2.store(), Freshness::Linearizable, id).await.unwrap();
         assert_eq!(at_one, Some(new_item(id)));
         assert_eq!(at_one, at_two);
     }
     // The installed generation survives a restart.
-    two.stop().await;
-    two.start().await;
-    wait_until("it answers again", || two.node.as_ref().unwrap().control().status().leader.is_some()).await;
-    let found = get(&two.store(), Freshness::Local, 3).await.unwrap();
+    node2.stop().await;
+    node2.start().await;
+    wait_until("it answers again", || node2.node.as_ref().unwrap().control().status().leader.is_some()).await;
+    let found = get(&node2.store(), Freshness::Local, 3).await.unwrap();
     assert_eq!(found, Some(new_item(3)));
-    two.stop().await;
-    one.stop().await;
+    node2.stop().await;
+    node1.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -270,8 +270,8 @@ async fn removed_member_is_rejected_by_the_others() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_expired_record_is_absent_and_then_swept() {
-    let mut one = init_member(|_| {}).await;
-    let store = one.store();
+    let mut node1 = init_member(|_| {}).await;
+    let store = node1.store();
     let request = StoreRequest::new("test");
     // On a busy machine the record may expire before the first read; then it is written again.
     let mut was_present = false;
@@ -302,7 +302,7 @@ async fn an_expired_record_is_absent_and_then_swept() {
             .unwrap()
             .value;
         if left == 0 {
-            one.stop().await;
+            node1.stop().await;
             return;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;

@@ -7,7 +7,7 @@ use prost::Message;
 use raft_store::proto::peer_client::PeerClient;
 use raft_store::proto::{
     AppendRequest, HeartbeatRequest, HelloRequest, JoinRequest, LeaderId, LogId, LogRecord, Membership, Proposal,
-    ProposeBatch, ReadIndexRequest, Refusal, RefusalKind, SnapshotChunk, SnapshotHeader, StoredMembership,
+    ProposeBatch, ReadIndexRequest, Rejection, RejectionKind, SnapshotChunk, SnapshotHeader, StoredMembership,
     TransferRequest, Vote, VoteRequest, log_record, snapshot_chunk,
 };
 use raft_store::trust::{NodeIdentity, PeerTls, WallClock};
@@ -97,15 +97,15 @@ async fn collect_rejections(
     client: &mut PeerClient<Channel>,
     proposals: Vec<Proposal>,
     mut wait: Duration,
-) -> Vec<RefusalKind> {
+) -> Vec<RejectionKind> {
     let batch = ProposeBatch { proposals };
     let stream = tokio_stream::iter([batch]).chain(tokio_stream::pending());
     let responses = client.propose(stream).await.unwrap().into_inner();
     // A response without rejections is a keep-alive.
-    let mut responses = responses.map(|response| response.unwrap().refusals).filter(|refusals| !refusals.is_empty());
+    let mut responses = responses.map(|response| response.unwrap().rejections).filter(|batch| !batch.is_empty());
     let mut rejections = Vec::new();
-    while let Ok(Some(refusals)) = tokio::time::timeout(wait, responses.next()).await {
-        rejections.extend(refusals.iter().map(Refusal::kind));
+    while let Ok(Some(batch)) = tokio::time::timeout(wait, responses.next()).await {
+        rejections.extend(batch.iter().map(Rejection::kind));
         wait = SHORT_WAIT;
     }
     rejections
@@ -115,12 +115,12 @@ async fn collect_rejections(
 const SHORT_WAIT: Duration = Duration::from_millis(700);
 
 /// Sends proposals that are not expected to be rejected.
-async fn propose(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>) -> Vec<RefusalKind> {
+async fn propose(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>) -> Vec<RejectionKind> {
     collect_rejections(client, proposals, SHORT_WAIT).await
 }
 
 /// Sends a proposal, and waits for its rejection.
-async fn propose_invalid(client: &mut PeerClient<Channel>, proposal: Proposal) -> Vec<RefusalKind> {
+async fn propose_invalid(client: &mut PeerClient<Channel>, proposal: Proposal) -> Vec<RejectionKind> {
     collect_rejections(client, vec![proposal], Duration::from_secs(30)).await
 }
 
@@ -178,12 +178,12 @@ async fn a_transfer_to_a_node_of_release_0_3_overrides_the_lease() {
 async fn member_cannot_send_messages_in_the_name_of_another() {
     let mut members = start_cluster(|_| {}).await;
     let mut client = connect_peer(&members[1], &members[0]).await;
-    let (own, other) = (node_id(&members[1]), node_id(&members[2]));
+    let (own_id, other) = (node_id(&members[1]), node_id(&members[2]));
 
     let request = VoteRequest { vote: Some(vote_for(other)), leadership_transfer: true, ..VoteRequest::default() };
     assert_eq!(error_code(client.vote(request).await), Code::PermissionDenied);
     assert_eq!(error_code(client.pre_vote(request).await), Code::PermissionDenied);
-    let transfer = TransferRequest { from: Some(vote_for(other)), to: own, last: None };
+    let transfer = TransferRequest { from: Some(vote_for(other)), to: own_id, last: None };
     assert_eq!(error_code(client.transfer(transfer).await), Code::PermissionDenied);
     let append = AppendRequest { vote: Some(vote_for(other)), previous: None, entries: Vec::new(), committed: None };
     let mut responses = client.append(tokio_stream::iter([append])).await.unwrap().into_inner();
@@ -204,8 +204,8 @@ async fn member_cannot_send_messages_in_the_name_of_another() {
         reports: Vec::new(),
     };
     assert_eq!(error_code(client.hello(hello(&cluster_id, other)).await), Code::PermissionDenied);
-    assert_eq!(error_code(client.hello(hello("another", own)).await), Code::PermissionDenied);
-    assert!(client.hello(hello(&cluster_id, own)).await.is_ok());
+    assert_eq!(error_code(client.hello(hello("another", own_id)).await), Code::PermissionDenied);
+    assert!(client.hello(hello(&cluster_id, own_id)).await.is_ok());
     let header = |vote: u64, cluster_id: &str, level| SnapshotChunk {
         part: Some(snapshot_chunk::Part::Header(SnapshotHeader {
             format: 1,
@@ -218,9 +218,9 @@ async fn member_cannot_send_messages_in_the_name_of_another() {
     };
     let mut snapshot = async |chunk| error_code(client.snapshot(tokio_stream::iter([chunk])).await);
     assert_eq!(snapshot(header(other, &cluster_id, 1)).await, Code::PermissionDenied);
-    assert_eq!(snapshot(header(own, "another", 1)).await, Code::PermissionDenied);
-    assert_eq!(snapshot(header(own, &cluster_id, u32::MAX)).await, Code::FailedPrecondition);
-    assert_eq!(snapshot(header(own, &cluster_id, 1)).await, Code::DataLoss);
+    assert_eq!(snapshot(header(own_id, "another", 1)).await, Code::PermissionDenied);
+    assert_eq!(snapshot(header(own_id, &cluster_id, u32::MAX)).await, Code::FailedPrecondition);
+    assert_eq!(snapshot(header(own_id, &cluster_id, 1)).await, Code::DataLoss);
     assert_eq!(snapshot(SnapshotChunk { part: None }).await, Code::InvalidArgument);
 
     assert_all_accept_writes(&members, 10).await;
@@ -268,7 +268,7 @@ async fn malformed_peer_messages_are_rejected_without_harm() {
     assert_eq!(error_code(responses.message().await), Code::OutOfRange);
 
     let sound = insert_entry(&members[leader], 1, 500);
-    let proposal = |entry: &wire::TxEntry| Proposal { entry: entry.encode_to_vec(), again: false };
+    let proposal = |entry: &wire::TxEntry| Proposal { entry: entry.encode_to_vec(), is_resend: false };
     let mut unknown_guard = sound.clone();
     unknown_guard.guards.push(wire::Guard { kind: None });
     let mut foreign = sound.clone();
@@ -279,27 +279,27 @@ async fn malformed_peer_messages_are_rejected_without_harm() {
     position.mutations = vec![wire::Mutation { kind: Some(wire::mutation::Kind::Delete(key)) }];
     let mut level = sound.clone();
     level.mutations = vec![wire::Mutation { kind: Some(wire::mutation::Kind::Level(u32::MAX)) }];
-    assert_eq!(propose_invalid(&mut client, proposal(&foreign)).await, [RefusalKind::RefusalUnknownTable]);
+    assert_eq!(propose_invalid(&mut client, proposal(&foreign)).await, [RejectionKind::RefusalUnknownTable]);
     for malformed in [unknown_guard, position, level] {
         let rejections = propose_invalid(&mut client, proposal(&malformed)).await;
-        assert_eq!(rejections, [RefusalKind::RefusalMalformed]);
+        assert_eq!(rejections, [RejectionKind::RefusalMalformed]);
     }
     let mut far = sound.clone();
     far.deadline_ms += 3_600_000;
-    assert_eq!(propose_invalid(&mut client, proposal(&far)).await, [RefusalKind::RefusalDeadlineTooFar]);
+    assert_eq!(propose_invalid(&mut client, proposal(&far)).await, [RejectionKind::RefusalDeadlineTooFar]);
     let mut late = sound.clone();
     late.deadline_ms = 1;
-    assert_eq!(propose_invalid(&mut client, proposal(&late)).await, [RefusalKind::RefusalLate]);
+    assert_eq!(propose_invalid(&mut client, proposal(&late)).await, [RejectionKind::RefusalLate]);
     let mut newer = sound.clone();
     newer.level += 1;
-    assert_eq!(propose_invalid(&mut client, proposal(&newer)).await, [RefusalKind::RefusalLevel]);
-    let garbage = Proposal { entry: vec![0xff; 40], again: false };
+    assert_eq!(propose_invalid(&mut client, proposal(&newer)).await, [RejectionKind::RefusalLevel]);
+    let garbage = Proposal { entry: vec![0xff; 40], is_resend: false };
     assert_eq!(propose(&mut client, vec![garbage]).await, []);
     let mut follower = connect_peer(&members[leader], &members[member]).await;
-    assert_eq!(propose_invalid(&mut follower, proposal(&sound)).await, [RefusalKind::RefusalNotLeader]);
+    assert_eq!(propose_invalid(&mut follower, proposal(&sound)).await, [RejectionKind::RefusalNotLeader]);
 
     let store = members[member].store();
-    assert_eq!(get(&store, Freshness::Linearizable, 500).await.unwrap(), None, "a refused entry took effect");
+    assert_eq!(get(&store, Freshness::Linearizable, 500).await.unwrap(), None, "a rejected entry took effect");
     assert_all_accept_writes(&members, 10).await;
     for member in &mut members {
         member.stop().await;
@@ -312,7 +312,7 @@ async fn attempt_resent_through_two_leaders_takes_effect_once() {
     let leader = wait_for_leader(&members).await;
     let mut client = connect_peer(&members[(leader + 1) % 3], &members[leader]).await;
     let attempt = insert_entry(&members[leader], 7, 700);
-    let send = |again| Proposal { entry: attempt.encode_to_vec(), again };
+    let send = |is_resend| Proposal { entry: attempt.encode_to_vec(), is_resend };
     assert_eq!(propose(&mut client, vec![send(false), send(true), send(true)]).await, []);
     let read = async |store: raft_store_core::Store| {
         let request = StoreRequest::new("test");
@@ -351,11 +351,11 @@ async fn certificate_of_a_removed_member_is_rejected() {
     let gone = (leader + 1) % 3;
     let id = node_id(&members[gone]);
     let mut before = connect_peer(&members[gone], &members[leader]).await;
-    let (asks, asked) = tokio::sync::mpsc::channel(1);
+    let (request_sender, request_receiver) = tokio::sync::mpsc::channel(1);
     let mut responses =
-        before.read_index(tokio_stream::wrappers::ReceiverStream::new(asked)).await.unwrap().into_inner();
+        before.read_index(tokio_stream::wrappers::ReceiverStream::new(request_receiver)).await.unwrap().into_inner();
     for _ in 0..2 {
-        asks.send(ReadIndexRequest {}).await.unwrap();
+        request_sender.send(ReadIndexRequest {}).await.unwrap();
         assert!(responses.message().await.unwrap().is_some());
     }
     members[leader].node().control().remove(&StoreRequest::new("test"), NodeId(id), true).await.unwrap();
@@ -375,7 +375,7 @@ async fn certificate_of_a_removed_member_is_rejected() {
         Code::PermissionDenied,
         "an open connection"
     );
-    asks.send(ReadIndexRequest {}).await.unwrap();
+    request_sender.send(ReadIndexRequest {}).await.unwrap();
     let rejections = responses.message().await.map(|_| ());
     assert!(matches!(error_code(rejections), Code::PermissionDenied | Code::Unavailable), "an open stream");
     for member in &mut members {

@@ -111,7 +111,7 @@ async fn recovery_is_rejected_while_a_quorum_is_reachable() {
     let error = recover(members[2].options.clone(), &cluster, &no_steps).await;
     assert!(matches!(error, Err(RecoveryError::QuorumAvailable { reachable: 3, voters: 3 })));
     let busy = survey(members[1].options.clone()).await;
-    assert!(matches!(busy, Err(RecoveryError::Start(_))), "a node that runs holds its folder");
+    assert!(matches!(busy, Err(RecoveryError::Start(_))), "a running node locks its directory");
     members[2].start().await;
     wait_until("it is back", || members[2].node().control().status().leader.is_some()).await;
     assert_eq!(get(&members[2].store(), Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));

@@ -23,10 +23,10 @@ fn voter_count(at: &TestMember) -> usize {
 }
 
 async fn start_two_voters() -> (TestMember, TestMember) {
-    let one = init_member(|_| {}).await;
-    let two = join_member(&one, |_| {}).await;
-    wait_until("two voters", || voter_count(&one) == 2 && voter_count(&two) == 2).await;
-    (one, two)
+    let node1 = init_member(|_| {}).await;
+    let node2 = join_member(&node1, |_| {}).await;
+    wait_until("two voters", || voter_count(&node1) == 2 && voter_count(&node2) == 2).await;
+    (node1, node2)
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -70,48 +70,48 @@ async fn removed_leader_transfers_leadership_first() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn either_of_two_voters_can_be_removed_while_both_respond() {
-    let (mut one, mut two) = start_two_voters().await;
-    assert!(insert(&two.store(), 1, new_item(1)).await.unwrap());
-    let node = node_id(&one);
-    remove(&two, node).await.unwrap();
-    wait_until("one voter", || voter_count(&two) == 1).await;
-    assert!(insert(&two.store(), 2, new_item(2)).await.unwrap());
-    assert!(matches!(remove(&two, node_id(&two)).await, Err(ClusterError::Unsafe(_))), "the last one stays");
-    assert!(matches!(remove(&two, NodeId(77)).await, Err(ClusterError::MemberNotFound(_))));
-    one.stop().await;
-    two.stop().await;
-    two.start().await;
-    wait_until("it leads alone", || two.node().control().status().state == "leader").await;
-    assert_eq!(get(&two.store(), Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
-    two.stop().await;
+    let (mut node1, mut node2) = start_two_voters().await;
+    assert!(insert(&node2.store(), 1, new_item(1)).await.unwrap());
+    let node = node_id(&node1);
+    remove(&node2, node).await.unwrap();
+    wait_until("one voter", || voter_count(&node2) == 1).await;
+    assert!(insert(&node2.store(), 2, new_item(2)).await.unwrap());
+    assert!(matches!(remove(&node2, node_id(&node2)).await, Err(ClusterError::Unsafe(_))), "the last one stays");
+    assert!(matches!(remove(&node2, NodeId(77)).await, Err(ClusterError::MemberNotFound(_))));
+    node1.stop().await;
+    node2.stop().await;
+    node2.start().await;
+    wait_until("it leads alone", || node2.node().control().status().state == "leader").await;
+    assert_eq!(get(&node2.store(), Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
+    node2.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn removal_without_a_quorum_fails_immediately() {
-    let (mut one, mut two) = start_two_voters().await;
-    let node = node_id(&two);
-    two.stop().await;
+    let (mut node1, mut node2) = start_two_voters().await;
+    let node = node_id(&node2);
+    node2.stop().await;
     tokio::time::sleep(Duration::from_millis(3_200)).await;
     let start = Instant::now();
-    let result = remove(&one, node).await;
+    let result = remove(&node1, node).await;
     assert!(matches!(result, Err(ClusterError::Unsafe(_))), "{result:?}");
     assert!(start.elapsed() < Duration::from_secs(1));
-    two.start().await;
+    node2.start().await;
     for _ in 0..100 {
-        if insert(&two.store(), 5, new_item(5)).await.is_ok() {
+        if insert(&node2.store(), 5, new_item(5)).await.is_ok() {
             break;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert_eq!(get(&one.store(), Freshness::Linearizable, 5).await.unwrap(), Some(new_item(5)));
-    one.stop().await;
-    two.stop().await;
+    assert_eq!(get(&node1.store(), Freshness::Linearizable, 5).await.unwrap(), Some(new_item(5)));
+    node1.stop().await;
+    node2.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn admitted_node_that_never_started_is_harmless_and_can_be_removed() {
-    let mut one = init_member(|_| {}).await;
-    let control = one.node().control();
+    let mut node1 = init_member(|_| {}).await;
+    let control = node1.node().control();
     let token = control
         .create_join_token(&StoreRequest::new("test"), Duration::from_secs(60), JoinOptions::default())
         .await
@@ -122,16 +122,16 @@ async fn admitted_node_that_never_started_is_harmless_and_can_be_removed() {
     let ghost = test_options(dir.path(), busy_port.local_addr().unwrap().port());
     assert!(raft_store::join(ghost.clone(), &token.token).await.is_err());
     wait_until("it is a learner", || control.status().members.len() == 2).await;
-    assert!(insert(&one.store(), 1, new_item(1)).await.unwrap());
-    assert_eq!(voter_count(&one), 1);
+    assert!(insert(&node1.store(), 1, new_item(1)).await.unwrap());
+    assert_eq!(voter_count(&node1), 1);
 
     // The token is used up, but the directory already belongs to a member, so the node only needs to be started.
     drop(busy_port);
     let node = raft_store::start(ghost.clone()).await.unwrap();
-    wait_until("it votes", || voter_count(&one) == 2).await;
-    let mut two = TestMember::new(dir, node, ghost);
-    remove(&one, node_id(&two)).await.unwrap();
-    two.stop().await;
+    wait_until("it votes", || voter_count(&node1) == 2).await;
+    let mut node2 = TestMember::new(dir, node, ghost);
+    remove(&node1, node_id(&node2)).await.unwrap();
+    node2.stop().await;
 
     let token = control
         .create_join_token(&StoreRequest::new("test"), Duration::from_secs(60), JoinOptions::default())
@@ -142,10 +142,10 @@ async fn admitted_node_that_never_started_is_harmless_and_can_be_removed() {
     let ghost = test_options(dir.path(), busy_port.local_addr().unwrap().port());
     assert!(raft_store::join(ghost, &token.token).await.is_err());
     wait_until("it is a learner", || control.status().members.len() == 2).await;
-    remove(&one, NodeId(3)).await.unwrap();
+    remove(&node1, NodeId(3)).await.unwrap();
     assert_eq!(control.status().members.len(), 1);
-    assert!(insert(&one.store(), 2, new_item(2)).await.unwrap());
-    one.stop().await;
+    assert!(insert(&node1.store(), 2, new_item(2)).await.unwrap());
+    node1.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

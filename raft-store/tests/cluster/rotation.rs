@@ -120,7 +120,7 @@ async fn both_rotate_under_load_and_no_write_fails() {
         assert_eq!(issuer_pin(member), Some(third.ca.pin()));
     }
     assert!(load.finish().await > 20);
-    assert_eq!(control(&members[0]).status().term, term, "nobody stood for election");
+    assert_eq!(control(&members[0]).status().term, term, "no election was started");
 
     stop_all(&mut members).await;
     for member in &mut members {
@@ -188,7 +188,7 @@ async fn node_left_behind_is_locked_out_and_the_rotation_continues() {
         async move { control.finish_rotation(&StoreRequest::new("test")).await }
     };
     rotate_ca(&members[up]).await;
-    assert!(finish().await.is_err(), "everybody answers");
+    assert!(finish().await.is_err(), "all members must respond");
     wait_until_finished(&members).await;
     members[down].stop().await;
     rotate_ca(&members[up]).await;
@@ -250,7 +250,7 @@ async fn secrets_of_a_removed_node_are_useless() {
         assert_eq!(issuer_pin(&members[at]), Some(bundle.ca.pin()));
     }
     assert!(bundle.cluster_key.id() != first.cluster_key.id() && bundle.ca.pin() != first.ca.pin());
-    wait_until("nobody trusts the old authority", || {
+    wait_until("no member trusts the old CA", || {
         [leader, left].iter().all(|at| {
             let trusted = std::fs::read(members[*at].options.data_dir.join("ca.der")).unwrap();
             trusted == bundle.ca.certificate().as_ref()

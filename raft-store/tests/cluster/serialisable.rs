@@ -223,7 +223,7 @@ async fn concurrent_transactions_at_three_members_are_serialisable() {
         drop(members[leader].node().control().transfer_leadership(&StoreRequest::new("test"), None).await);
         progress(80).await;
         // The first round stops the leader, and the others stop a follower.
-        wait_until("somebody leads", || {
+        wait_until("a leader is elected", || {
             members.iter().any(|member| member.node().control().status().state == "leader")
         })
         .await;

@@ -28,20 +28,20 @@ async fn expect_start_error(member: &TestMember) -> StartError {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn stopped_member_restarts_with_all_its_data() {
-    let mut one = init_member(|_| {}).await;
+    let mut node1 = init_member(|_| {}).await;
     for round in 0..3 {
-        assert!(insert(&one.store(), round, new_item(round)).await.unwrap());
-        one.stop().await;
-        one.start().await;
-        wait_until("it leads", || one.node().control().status().leader.is_some()).await;
+        assert!(insert(&node1.store(), round, new_item(round)).await.unwrap());
+        node1.stop().await;
+        node1.start().await;
+        wait_until("it leads", || node1.node().control().status().leader.is_some()).await;
         for id in 0..=round {
-            assert_eq!(get(&one.store(), Freshness::Linearizable, id).await.unwrap(), Some(new_item(id)));
+            assert_eq!(get(&node1.store(), Freshness::Linearizable, id).await.unwrap(), Some(new_item(id)));
         }
     }
     // A second shutdown has no effect, and later requests still get a response.
-    let store = one.store();
-    one.node().shutdown().await;
-    one.node().shutdown().await;
+    let store = node1.store();
+    node1.node().shutdown().await;
+    node1.node().shutdown().await;
     assert!(get(&store, Freshness::Linearizable, 1).await.is_err());
     assert!(insert(&store, 9, new_item(9)).await.is_err());
 }
@@ -63,9 +63,9 @@ async fn assert_shutdown_waits(member: &mut TestMember, unblock: impl FnOnce()) 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn shutdown_waits_for_a_background_task_that_is_blocked_on_a_file() {
-    let mut one = init_member(|options| options.debug_certificate_lifetime = Some(Duration::from_secs(3))).await;
+    let mut node1 = init_member(|options| options.debug_certificate_lifetime = Some(Duration::from_secs(3))).await;
     // Certificate renewal reads this file. A FIFO in its place blocks the read, as a slow disk would.
-    let path = one.options.data_dir.join("ca.der");
+    let path = node1.options.data_dir.join("ca.der");
     let (authorities, temporary) = (fs::read(&path).unwrap(), path.with_extension("test"));
     mkfifoat(CWD, &temporary, Mode::RUSR | Mode::WUSR).unwrap();
     fs::rename(&temporary, &path).unwrap();
@@ -80,55 +80,55 @@ async fn shutdown_waits_for_a_background_task_that_is_blocked_on_a_file() {
     fs::write(&temporary, &authorities).unwrap();
     fs::rename(&temporary, &path).unwrap();
 
-    assert_shutdown_waits(&mut one, move || fifo.write_all(&authorities).unwrap()).await;
+    assert_shutdown_waits(&mut node1, move || fifo.write_all(&authorities).unwrap()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn shutdown_waits_for_a_blocked_peer_request() {
-    let mut one = init_member(|_| {}).await;
-    let mut two = join_member(&one, |_| {}).await;
+    let mut node1 = init_member(|_| {}).await;
+    let mut node2 = join_member(&node1, |_| {}).await;
     let (unblock, unblocked) = mpsc::channel::<()>();
     let (unblocked, blocked) = (Mutex::new(unblocked), Arc::new(Notify::new()));
     let notify_blocked = Arc::clone(&blocked);
-    two.node().control().set_query_handler(Arc::new(move |_| {
+    node2.node().control().set_query_handler(Arc::new(move |_| {
         notify_blocked.notify_one();
         block_in_place(|| unblocked.lock().unwrap().recv().unwrap_err());
         None
     }));
     let request_until_blocked = async {
         while timeout(Duration::from_millis(10), blocked.notified()).await.is_err() {
-            one.node().control().query_members("version").await;
+            node1.node().control().query_members("version").await;
         }
     };
     assert!(timeout(TIME_LIMIT, request_until_blocked).await.is_ok(), "no request reached the other node");
 
-    assert_shutdown_waits(&mut two, move || drop(unblock)).await;
-    one.stop().await;
+    assert_shutdown_waits(&mut node2, move || drop(unblock)).await;
+    node1.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn member_dropped_without_a_shutdown_can_restart() {
-    let mut one = init_member(|_| {}).await;
-    assert!(insert(&one.store(), 1, new_item(1)).await.unwrap());
-    drop(one.node.take());
+    let mut node1 = init_member(|_| {}).await;
+    assert!(insert(&node1.store(), 1, new_item(1)).await.unwrap());
+    drop(node1.node.take());
     for _ in 0..100 {
-        if let Ok(node) = raft_store::start(one.options.clone()).await {
-            one.node = Some(node);
+        if let Ok(node) = raft_store::start(node1.options.clone()).await {
+            node1.node = Some(node);
             break;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert!(get(&one.store(), Freshness::Local, 1).await.unwrap().is_some());
-    one.stop().await;
+    assert!(get(&node1.store(), Freshness::Local, 1).await.unwrap().is_some());
+    node1.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn data_directory_allows_one_process_and_one_member() {
-    let mut one = init_member(|_| {}).await;
-    let error = expect_start_error(&one).await;
+    let mut node1 = init_member(|_| {}).await;
+    let error = expect_start_error(&node1).await;
     assert!(matches!(error, StartError::Locked(_)), "{error}");
-    one.stop().await;
-    let error = raft_store::init(one.options.clone()).await.err().unwrap();
+    node1.stop().await;
+    let error = raft_store::init(node1.options.clone()).await.err().unwrap();
     assert!(matches!(error, StartError::AlreadyMember { node: 1, .. }), "{error}");
 
     let fresh = tempfile::tempdir().unwrap();
@@ -139,55 +139,55 @@ async fn data_directory_allows_one_process_and_one_member() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn directories_that_mix_nodes_or_clusters_are_rejected() {
-    let mut one = init_member(|_| {}).await;
-    let mut two = join_member(&one, |_| {}).await;
+    let mut node1 = init_member(|_| {}).await;
+    let mut node2 = join_member(&node1, |_| {}).await;
     let mut foreign = init_member(|_| {}).await;
-    for member in [&mut one, &mut two, &mut foreign] {
+    for member in [&mut node1, &mut node2, &mut foreign] {
         member.stop().await;
     }
     let dir = |member: &TestMember| member.options.data_dir.clone();
 
     // The certificate of another node, then that of another cluster.
-    for other in [&two, &foreign] {
-        fs::rename(dir(&one).join("peer"), dir(&one).join("own")).unwrap();
-        fs::rename(dir(other).join("peer"), dir(&one).join("peer")).unwrap();
-        let error = expect_start_error(&one).await;
+    for other in [&node2, &foreign] {
+        fs::rename(dir(&node1).join("peer"), dir(&node1).join("own")).unwrap();
+        fs::rename(dir(other).join("peer"), dir(&node1).join("peer")).unwrap();
+        let error = expect_start_error(&node1).await;
         assert!(matches!(error, StartError::MismatchedFiles(_)), "{error}");
-        fs::rename(dir(&one).join("peer"), dir(other).join("peer")).unwrap();
-        fs::rename(dir(&one).join("own"), dir(&one).join("peer")).unwrap();
+        fs::rename(dir(&node1).join("peer"), dir(other).join("peer")).unwrap();
+        fs::rename(dir(&node1).join("own"), dir(&node1).join("peer")).unwrap();
     }
     // The database of another node, then that of another cluster, then none at all.
-    fs::rename(dir(&one).join("db"), dir(&one).join("own")).unwrap();
-    for other in [&two, &foreign] {
-        fs::rename(dir(other).join("db"), dir(&one).join("db")).unwrap();
-        let error = expect_start_error(&one).await;
+    fs::rename(dir(&node1).join("db"), dir(&node1).join("own")).unwrap();
+    for other in [&node2, &foreign] {
+        fs::rename(dir(other).join("db"), dir(&node1).join("db")).unwrap();
+        let error = expect_start_error(&node1).await;
         assert!(matches!(error, StartError::MismatchedFiles(_)), "{error}");
-        fs::rename(dir(&one).join("db"), dir(other).join("db")).unwrap();
+        fs::rename(dir(&node1).join("db"), dir(other).join("db")).unwrap();
     }
-    let error = expect_start_error(&one).await;
+    let error = expect_start_error(&node1).await;
     assert!(matches!(error, StartError::Damaged { .. }), "a voter without its votes: {error}");
-    assert!(!dir(&one).join("db").exists(), "no empty one took its place");
-    fs::rename(dir(&one).join("own"), dir(&one).join("db")).unwrap();
+    assert!(!dir(&node1).join("db").exists(), "no empty one took its place");
+    fs::rename(dir(&node1).join("own"), dir(&node1).join("db")).unwrap();
     // The member file no longer identifies the directory's owner.
-    let member = fs::read_to_string(dir(&one).join("member")).unwrap();
+    let member = fs::read_to_string(dir(&node1).join("member")).unwrap();
     for nonsense in ["", "1", "x y", "2 nobody"] {
-        fs::write(dir(&one).join("member"), nonsense).unwrap();
-        let error = expect_start_error(&one).await;
+        fs::write(dir(&node1).join("member"), nonsense).unwrap();
+        let error = expect_start_error(&node1).await;
         assert!(matches!(error, StartError::MismatchedFiles(_)), "{error}");
     }
-    fs::write(dir(&one).join("member"), member).unwrap();
-    one.start().await;
-    one.stop().await;
+    fs::write(dir(&node1).join("member"), member).unwrap();
+    node1.start().await;
+    node1.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn port_in_use_is_reported_and_a_retry_succeeds() {
-    let mut one = init_member(|_| {}).await;
-    one.stop().await;
-    let busy_port = std::net::TcpListener::bind(one.options.peer_listen).unwrap();
-    let error = expect_start_error(&one).await;
+    let mut node1 = init_member(|_| {}).await;
+    node1.stop().await;
+    let busy_port = std::net::TcpListener::bind(node1.options.peer_listen).unwrap();
+    let error = expect_start_error(&node1).await;
     assert!(matches!(error, StartError::Io(_)), "{error}");
     drop(busy_port);
-    one.start().await;
-    one.stop().await;
+    node1.start().await;
+    node1.stop().await;
 }

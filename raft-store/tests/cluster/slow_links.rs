@@ -111,22 +111,24 @@ async fn a_slow_snapshot_arrives_while_the_leader_has_no_quorum() {
 /// By the time the member has received the snapshot, the others have built the next one.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() {
-    let mut one = init_member(keep_short_log).await;
-    write_large_state(&one).await;
-    let store = one.store();
+    let mut node1 = init_member(keep_short_log).await;
+    write_large_state(&node1).await;
+    let store = node1.store();
     let writes = tokio::spawn(async move {
         for id in 10_000.. {
             drop(insert(&store, id, new_item(id)).await);
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     });
-    wait_until("the log is purged", || one.node().control().status().purged > 30).await;
-    let (mut two, _relay) = join_over_slow_link(&one, JOIN_LINK_RATE).await;
-    wait_until("it votes", || one.node().control().status().members.iter().filter(|member| member.voter).count() == 2)
-        .await;
+    wait_until("the log is purged", || node1.node().control().status().purged > 30).await;
+    let (mut node2, _relay) = join_over_slow_link(&node1, JOIN_LINK_RATE).await;
+    wait_until("it votes", || {
+        node1.node().control().status().members.iter().filter(|member| member.voter).count() == 2
+    })
+    .await;
     writes.abort();
-    two.stop().await;
-    one.stop().await;
+    node2.stop().await;
+    node1.stop().await;
 }
 
 /// The bandwidth, in bytes per second, at which the entry of [`write_large_entry`] takes about three seconds. A ping
@@ -178,7 +180,7 @@ async fn unreachable_leader_transfers_leadership() {
     let leader = wait_for_leader(&members).await;
     relays[leader].set_closed(true);
     let others: Vec<&TestMember> =
-        members.iter().enumerate().filter(|(at, _)| *at != leader).map(|(_, it)| it).collect();
+        members.iter().enumerate().filter(|(at, _)| *at != leader).map(|(_, entry)| entry).collect();
     let old = members[leader].node().control().status().node;
     wait_until("another leads, and its predecessor knows", || {
         members.iter().all(|member| member.node().control().status().leader.is_some_and(|leads| leads != old))
@@ -187,13 +189,16 @@ async fn unreachable_leader_transfers_leadership() {
     // They keep receiving the leader's calls, and report that it does not respond to theirs.
     for member in &others {
         let status = || member.node().control().status();
-        wait_until("its silence is told", || status().members.iter().any(|it| it.id == old && it.missed_calls >= 3))
-            .await;
-        let heard = status().members.iter().all(|it| it.disk.is_some() && (it.missed_calls < 3 || it.id == old));
+        wait_until("its silence is told", || {
+            status().members.iter().any(|entry| entry.id == old && entry.missed_calls >= 3)
+        })
+        .await;
+        let heard =
+            status().members.iter().all(|entry| entry.disk.is_some() && (entry.missed_calls < 3 || entry.id == old));
         assert!(heard, "{:?}", status().members);
         let health = status().health;
-        let told = health.findings.iter().any(|it| it.code == "unanswered" && it.node == Some(old.0));
-        assert!(health.condition == ClusterCondition::Degraded && told, "{health:?}");
+        let is_reported = health.findings.iter().any(|entry| entry.code == "unanswered" && entry.node == Some(old.0));
+        assert!(health.condition == ClusterCondition::Degraded && is_reported, "{health:?}");
     }
     for (id, member) in (1..).zip(&others) {
         assert!(insert(&member.store(), id, new_item(id)).await.unwrap());
@@ -235,9 +240,9 @@ async fn isolated_member_does_not_increase_its_term() {
         members[at].stop().await;
     }
     let term = || members[isolated].node().control().status().term;
-    let (before, asked) = (term(), count_rpc_failures(&members[isolated], "vote"));
+    let (before, vote_failures) = (term(), count_rpc_failures(&members[isolated], "vote"));
     wait_until("it has asked for votes again and again", || {
-        count_rpc_failures(&members[isolated], "vote") > asked + 4.0
+        count_rpc_failures(&members[isolated], "vote") > vote_failures + 4.0
     })
     .await;
     assert_eq!(term(), before);

@@ -29,31 +29,31 @@ fn copy_directory(from: &Path, to: &Path) {
 /// A crash between installing a snapshot and saving it leaves the node in this state.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_whose_snapshot_is_older_than_its_log_still_catches_up_a_follower() {
-    let mut one = init_member(|options| {
+    let mut node1 = init_member(|options| {
         options.compaction.snapshot_bytes = 4 * 1024;
         options.compaction.keep_bytes = 1024;
     })
     .await;
-    let (snapshots, saved) = (one.options.data_dir.join("snapshots"), tempfile::tempdir().unwrap());
+    let (snapshots, saved) = (node1.options.data_dir.join("snapshots"), tempfile::tempdir().unwrap());
     let (old_snapshots, mut written) = (saved.path().join("snapshots"), 0);
-    write_until_purged(&one, &mut written).await;
-    one.stop().await;
+    write_until_purged(&node1, &mut written).await;
+    node1.stop().await;
     copy_directory(&snapshots, &old_snapshots);
-    one.start().await;
-    wait_until("it leads", || one.node().control().status().state == "leader").await;
-    write_until_purged(&one, &mut written).await;
-    one.stop().await;
+    node1.start().await;
+    wait_until("it leads", || node1.node().control().status().state == "leader").await;
+    write_until_purged(&node1, &mut written).await;
+    node1.stop().await;
     std::fs::remove_dir_all(&snapshots).unwrap();
     copy_directory(&old_snapshots, &snapshots);
 
     // With the default settings, no snapshot is due during the test.
-    one.options.compaction = CompactionPolicy::default();
-    one.start().await;
-    wait_until("it leads", || one.node().control().status().state == "leader").await;
-    let mut two = join_member(&one, |_| {}).await;
-    let last = one.node().control().status().applied;
-    wait_until("the follower has caught up", || two.node().control().status().applied >= last).await;
-    assert_eq!(get(&two.store(), Freshness::Local, written - 1).await.unwrap(), Some(new_item(written - 1)));
-    two.stop().await;
-    one.stop().await;
+    node1.options.compaction = CompactionPolicy::default();
+    node1.start().await;
+    wait_until("it leads", || node1.node().control().status().state == "leader").await;
+    let mut node2 = join_member(&node1, |_| {}).await;
+    let last = node1.node().control().status().applied;
+    wait_until("the follower has caught up", || node2.node().control().status().applied >= last).await;
+    assert_eq!(get(&node2.store(), Freshness::Local, written - 1).await.unwrap(), Some(new_item(written - 1)));
+    node2.stop().await;
+    node1.stop().await;
 }

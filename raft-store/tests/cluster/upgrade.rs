@@ -22,13 +22,13 @@ async fn start_from_first_release() -> TestMember {
 /// The member might be restarted with an older version, which would be locked out.
 #[tokio::test(flavor = "multi_thread")]
 async fn cluster_level_is_not_raised_while_a_just_stopped_member_is_down() {
-    let mut one = start_from_first_release().await;
+    let mut node1 = start_from_first_release().await;
     wait_until("it is known where it is now", || {
-        one.node().control().status().members.iter().any(|member| member.peer_address == one.options.peer_advertise)
+        node1.node().control().status().members.iter().any(|member| member.peer_address == node1.options.peer_advertise)
     })
     .await;
-    let (mut two, mut three) = (join_member(&one, |_| {}).await, join_member(&one, |_| {}).await);
-    let control = one.node().control();
+    let (mut two, mut three) = (join_member(&node1, |_| {}).await, join_member(&node1, |_| {}).await);
+    let control = node1.node().control();
     wait_until("three vote", || control.status().members.iter().filter(|member| member.voter).count() == 3).await;
     wait_until("all can do more", || control.upgrade_plan().possible > control.status().level).await;
 
@@ -42,7 +42,7 @@ async fn cluster_level_is_not_raised_while_a_just_stopped_member_is_down() {
     wait_until("it is back", || control.upgrade_plan().possible > control.status().level).await;
     let raised = control.raise_level(&StoreRequest::new("test")).await;
     assert_eq!(raised, Ok(control.upgrade_plan().newest));
-    for member in [&mut one, &mut two, &mut three] {
+    for member in [&mut node1, &mut two, &mut three] {
         member.stop().await;
     }
 }

@@ -112,7 +112,7 @@ impl DataDirCopy {
         match self.start() {
             Ok(running) => panic!("it starts, with {} things", running.count_items_and_stop()),
             Err(error @ StartError::Damaged { .. }) => error.to_string(),
-            Err(error) => panic!("refused otherwise: {error:?}"),
+            Err(error) => panic!("rejected for another reason: {error:?}"),
         }
     }
 

@@ -1,27 +1,18 @@
 //! The subset of DER that attribute certificates need, and the OIDs they use.
 
 mod object_id;
-mod reader;
 mod writer;
 
 pub(crate) use object_id::{decode_oid, encode_oid};
-pub use reader::DerError;
-pub(crate) use reader::DerReader;
+pub use woad_der::DerError;
+pub(crate) use woad_der::DerReader;
+pub(crate) use woad_der::tag::{
+    BIT_STRING, BOOLEAN, CONTEXT_0, GENERALIZED_TIME, INTEGER, OBJECT_ID, OCTET_STRING, SEQUENCE, SET, UTC_TIME,
+};
 pub(crate) use writer::{
     bit_string, certificate_time, element, generalized_time, object_id, octet_string, sequence, sequence_of,
 };
 
-pub(crate) const BOOLEAN: u8 = 0x01;
-pub(crate) const INTEGER: u8 = 0x02;
-pub(crate) const BIT_STRING: u8 = 0x03;
-pub(crate) const OCTET_STRING: u8 = 0x04;
-pub(crate) const OBJECT_ID: u8 = 0x06;
-pub(crate) const UTC_TIME: u8 = 0x17;
-pub(crate) const GENERALIZED_TIME: u8 = 0x18;
-pub(crate) const SEQUENCE: u8 = 0x30;
-pub(crate) const SET: u8 = 0x31;
-/// Constructed tag `[0]`.
-pub(crate) const CONTEXT_0: u8 = 0xa0;
 /// Constructed tag `[3]`: the extensions of a certificate.
 pub(crate) const CONTEXT_3: u8 = 0xa3;
 /// Primitive tag `[0]`: the key identifier in an authority key identifier.

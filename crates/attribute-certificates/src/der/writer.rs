@@ -1,4 +1,7 @@
 //! A DER (X.690) writer. Elements are built from the inside out.
+//!
+//! The `der` crate does not fit, because names must be written back with their original tags, including tags that it
+//! does not know.
 
 /// Encodes an element with the given tag, whose content is the concatenation of `parts`.
 pub(crate) fn element(tag: u8, parts: &[&[u8]]) -> Vec<u8> {
@@ -72,6 +75,7 @@ fn format_time(timestamp: i64) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use super::super::{DerError, DerReader, OCTET_STRING};
     use super::*;
 
     #[test]
@@ -97,9 +101,20 @@ mod tests {
             (256, &[4, 0x82, 1, 0]),
             (70_000, &[4, 0x83, 1, 0x11, 0x70]),
         ] {
-            let made = octet_string(&vec![7; length]);
-            assert_eq!(&made[..head.len()], head);
-            assert_eq!(made.len(), head.len() + length);
+            let encoded = octet_string(&vec![7; length]);
+            assert_eq!(&encoded[..head.len()], head);
+            assert_eq!(encoded.len(), head.len() + length);
+        }
+    }
+
+    #[test]
+    fn written_elements_are_read_back() {
+        for length in [0, 1, 127, 128, 255, 256, 70_000] {
+            let written = [octet_string(&vec![7; length]), vec![5, 0]].concat();
+            let mut reader = DerReader::new(&written);
+            assert_eq!(reader.read_content(OCTET_STRING).unwrap().len(), length);
+            assert_eq!((reader.expect_end(), reader.read_element(5)), (Err(DerError), Ok(&[5, 0][..])));
+            assert_eq!(reader.expect_end(), Ok(()));
         }
     }
 }

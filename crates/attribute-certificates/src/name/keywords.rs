@@ -54,14 +54,15 @@ const ALIASES: [(&str, &str); 8] = [
 
 /// Returns the keyword for an OID.
 pub(super) fn find_by_oid(id: &str) -> Option<&'static str> {
-    KEYWORDS.iter().find(|(_, known)| *known == id).map(|(keyword, _)| *keyword)
+    KEYWORDS.iter().find(|(_, candidate)| *candidate == id).map(|(keyword, _)| *keyword)
 }
 
 /// Returns the OID for a keyword, ignoring case. A keyword that is itself an OID is returned in canonical form.
 pub(super) fn resolve_oid(keyword: &str) -> Option<String> {
-    let known = || KEYWORDS.iter().chain(&ALIASES);
-    let exact = known().find(|(known, _)| *known == keyword);
-    if let Some((_, id)) = exact.or_else(|| known().find(|(known, _)| known.eq_ignore_ascii_case(keyword))) {
+    let candidate = || KEYWORDS.iter().chain(&ALIASES);
+    let exact = candidate().find(|(candidate, _)| *candidate == keyword);
+    if let Some((_, id)) = exact.or_else(|| candidate().find(|(candidate, _)| candidate.eq_ignore_ascii_case(keyword)))
+    {
         return Some((*id).to_owned());
     }
     let id = keyword.strip_prefix("OID.").or_else(|| keyword.strip_prefix("oid.")).unwrap_or(keyword);

@@ -31,7 +31,7 @@ fn certificates_of_other_servers_are_parsed() {
     assert_eq!(parsed.attributes, [nickname]);
     assert_eq!(parsed.targets, ["se01.test.example", "se02.test.example"]);
     let critical: Vec<String> =
-        parsed.extensions.iter().filter(|one| one.critical).map(CertificateExtension::oid).collect();
+        parsed.extensions.iter().filter(|extension| extension.critical).map(CertificateExtension::oid).collect();
     assert_eq!(critical, ["2.5.29.55"]);
     let rfc = AttributeCertificate::from_der(NEW_FORMAT).unwrap();
     assert_eq!(X500Name::from_der(rfc.holder).unwrap().to_openssl(), "/C=IT/O=Test Grid/CN=Test Grid CA");
@@ -47,14 +47,14 @@ fn certificates_of_other_servers_are_reproduced_byte_for_byte() {
     let signer = AttributeCertificateSigner::new(chain, key).unwrap();
     for der in [SHORT, LONG, GENERIC, TARGETS] {
         let parsed = AttributeCertificate::from_der(der).unwrap();
-        let own = |texts: &[&str]| texts.iter().map(|text| (*text).to_owned()).collect::<Vec<_>>();
+        let to_strings = |texts: &[&str]| texts.iter().map(|text| (*text).to_owned()).collect::<Vec<_>>();
         let issued = signer.issue(&AttributeCertificateContent {
             holder: parsed.holder,
             holder_serial: parsed.holder_serial,
             policy_authority: parsed.policy_authority,
-            fqans: &own(&parsed.fqans),
+            fqans: &to_strings(&parsed.fqans),
             attributes: &parsed.attributes,
-            targets: &own(&parsed.targets),
+            targets: &to_strings(&parsed.targets),
             serial: SerialNumber(parsed.serial.try_into().unwrap()),
             not_before: parsed.not_before,
             not_after: parsed.not_after,

@@ -34,7 +34,9 @@ pub struct AttributeCertificateSigner {
 
 impl std::fmt::Debug for AttributeCertificateSigner {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Signer").field("subject", &self.subject().to_openssl()).finish_non_exhaustive()
+        f.debug_struct("AttributeCertificateSigner")
+            .field("subject", &self.subject().to_openssl())
+            .finish_non_exhaustive()
     }
 }
 
@@ -54,11 +56,11 @@ impl AttributeCertificateSigner {
     /// # Errors
     /// See [`SignerError`].
     pub fn from_der(certificates: Vec<Vec<u8>>, key: SigningKey) -> Result<Self, SignerError> {
-        let (mut own, mut first_error) = (None, None);
+        let (mut leaf, mut first_error) = (None, None);
         for (index, der) in certificates.iter().enumerate() {
             match SignerCertificate::parse(der, key.public_key()) {
                 Ok(certificate) => {
-                    own = Some((index, certificate));
+                    leaf = Some((index, certificate));
                     break;
                 }
                 // This may be a CA certificate, so keep looking.
@@ -68,12 +70,12 @@ impl AttributeCertificateSigner {
                 Err(error) => return Err(error),
             }
         }
-        let (index, certificate) = own.ok_or(first_error.unwrap_or(SignerError::NoCertificate))?;
+        let (index, certificate) = leaf.ok_or(first_error.unwrap_or(SignerError::NoCertificate))?;
         let chain = build_chain(certificates, index);
-        let own = chain.first().map(Vec::as_slice).unwrap_or_default();
+        let leaf = chain.first().map(Vec::as_slice).unwrap_or_default();
         Ok(Self {
             issuer: issue::encode_issuer(&certificate.subject),
-            extensions: issue::encode_common_extensions(own, &certificate.key_id),
+            extensions: issue::encode_common_extensions(leaf, &certificate.key_id),
             key,
             certificate,
             chain,

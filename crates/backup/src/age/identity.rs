@@ -2,10 +2,15 @@
 
 use aws_lc_rs::aead::Aad;
 use aws_lc_rs::agreement::{PrivateKey, UnparsedPublicKey, X25519, agree};
+use bech32::{Bech32, ByteIterExt as _, Fe32IterExt as _, Hrp};
 use zeroize::Zeroizing;
 
-use super::{AgeRecipient, FileKey, bech32, chunk_nonce, new_cipher};
+use super::recipient::SECRET_KEY_PREFIX;
+use super::{AgeRecipient, FileKey, chunk_nonce, new_cipher};
 use crate::key::CryptoError;
+
+/// The length of a key as text: the prefix, a separator, 52 symbols and the checksum.
+const SECRET_KEY_CHARS: usize = SECRET_KEY_PREFIX.len() + 1 + 52 + 6;
 
 /// An X25519 private key that decrypts age files.
 #[derive(Clone)]
@@ -27,7 +32,10 @@ impl AgeIdentity {
 
     /// Returns the key as `AGE-SECRET-KEY-1…`, the format that the `age` tool reads.
     pub(crate) fn to_secret_string(&self) -> Zeroizing<String> {
-        let mut text = bech32::encode("age-secret-key-", self.secret.as_ref());
+        // Neither a reallocation nor the buffer of `bech32::encode` may leave a copy in memory.
+        let mut text = Zeroizing::new(String::with_capacity(SECRET_KEY_CHARS));
+        let prefix = Hrp::parse_unchecked(SECRET_KEY_PREFIX);
+        text.extend(self.secret.iter().copied().bytes_to_fes().with_checksum::<Bech32>(&prefix).chars());
         text.make_ascii_uppercase();
         text
     }

@@ -1,7 +1,6 @@
 //! The subset of the age v1 format (<https://c2sp.org/age>) that backups need: X25519 recipients and the encrypted
-//! stream. For why it is implemented here, see `docs/adr/0041-age-without-its-crate.md`.
+//! stream. For why it is implemented here, see `docs/internals/adr/0041-age-without-its-crate.md`.
 
-mod bech32;
 mod decryptor;
 mod encryptor;
 mod header;

@@ -6,12 +6,14 @@ use std::str::FromStr;
 use aws_lc_rs::aead::Aad;
 use aws_lc_rs::agreement::{EphemeralPrivateKey, UnparsedPublicKey, X25519, agree_ephemeral};
 use aws_lc_rs::rand::SystemRandom;
+use bech32::primitives::decode::CheckedHrpstring;
+use bech32::{Bech32, Hrp};
 
-use super::{FileKey, TAG_BYTES, bech32, chunk_nonce, derive_key, new_cipher};
+use super::{FileKey, TAG_BYTES, chunk_nonce, derive_key, new_cipher};
 use crate::key::CryptoError;
 
-const PREFIX: &str = "age";
-const SECRET_KEY_PREFIX: &str = "age-secret-key-";
+const PREFIX: Hrp = Hrp::parse_unchecked("age");
+pub(super) const SECRET_KEY_PREFIX: &str = "age-secret-key-";
 
 /// An age public key, `age1…`. The holder of the matching secret key can decrypt data that is encrypted for it.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -68,14 +70,18 @@ impl FromStr for AgeRecipient {
         if !is_x25519 {
             return Err(AgeRecipientError::UnsupportedType(text.trim().to_owned()));
         }
-        let bytes = bech32::decode(PREFIX, &normalized).and_then(|bytes| bytes.try_into().ok());
+        // The padding rule is that of BIP 173, which age follows: shorter than one symbol, and all zero.
+        let checked = CheckedHrpstring::new::<Bech32>(&normalized)
+            .ok()
+            .filter(|checked| checked.validate_segwit_padding().is_ok());
+        let bytes = checked.and_then(|checked| checked.byte_iter().collect::<Vec<u8>>().try_into().ok());
         bytes.map(Self).ok_or_else(|| AgeRecipientError::ChecksumMismatch(text.trim().to_owned()))
     }
 }
 
 impl fmt::Display for AgeRecipient {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&bech32::encode(PREFIX, &self.0))
+        bech32::encode_lower_to_fmt::<Bech32, _>(f, PREFIX, &self.0).map_err(|_| fmt::Error)
     }
 }
 

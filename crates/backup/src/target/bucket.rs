@@ -177,7 +177,7 @@ impl BucketStore {
 /// Omits the store, which contains the credentials.
 impl fmt::Debug for BucketStore {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Bucket").field("prefix", &self.prefix).finish_non_exhaustive()
+        f.debug_struct("BucketStore").field("prefix", &self.prefix).finish_non_exhaustive()
     }
 }
 

@@ -122,6 +122,6 @@ impl CaLoader<'_> {
 impl TrustedCa {
     /// Returns whether one of the CA's certificate files has this stem.
     pub(super) fn has_stem(&self, stem: &str) -> bool {
-        self.stems.iter().any(|own| own == stem)
+        self.stems.iter().any(|candidate| candidate == stem)
     }
 }

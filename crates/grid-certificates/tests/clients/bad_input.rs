@@ -42,7 +42,7 @@ fn malformed_certificates_are_rejected() {
     let explicit_curve = key(&[&object_id("1.2.840.10045.2.1"), &sequence(&[&[2, 1, 1]])], &[4; 65]);
     let twice = || extension("2.5.29.17", false, &sequence(&[&element(0x82, &[b"a"])]));
     let normal = || user_certificate("/CN=Alice");
-    for (what, draft, message) in [
+    for (case, draft, message) in [
         ("a key of 16,384 bits", CertificateBuilder { key_info: rsa(2048, &[3]), ..normal() }, "weak_key"),
         ("a key of 512 bits", CertificateBuilder { key_info: rsa(64, &[3]), ..normal() }, "weak_key"),
         ("a curve of its own", CertificateBuilder { key_info: explicit_curve, ..normal() }, "weak_key"),
@@ -53,7 +53,7 @@ fn malformed_certificates_are_rejected() {
         ("an end in the year 9999", normal().valid("20260101000000Z", "99991231235959Z"), "in"),
         ("a negative serial number", normal().serial(&[0x80]), "in"),
     ] {
-        assert_eq!(rejection_reason(&ca_dir, &[ca.issue(draft).der]), message, "{what}");
+        assert_eq!(rejection_reason(&ca_dir, &[ca.issue(draft).der]), message, "{case}");
     }
     let alice = ca.issue(normal()).der;
     let endless = [&[0x30, 0x80][..], &alice[4..], &[0, 0]].concat();

@@ -79,11 +79,11 @@ fn ca_cannot_sign_under_the_name_of_another_ca() {
     let namesake = new_ca(&other, "/C=IT/CN=Grid CA");
     let (alice, below) = (namesake.issue(user_certificate("/C=IT/CN=Alice")), new_ca(&namesake, "/C=IT/CN=Low"));
     let ca_dir = TestCaDir::new(&[&ca, &other]);
-    let told = "the certificate has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
-    assert_eq!(ca_dir.rejection_message(&[&alice, &namesake]), told);
+    let message = "the certificate has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
+    assert_eq!(ca_dir.rejection_message(&[&alice, &namesake]), message);
     let alice = below.issue(user_certificate("/C=IT/CN=Alice"));
-    let told = "the certificate of the CA /C=IT/CN=Low has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
-    assert_eq!(ca_dir.rejection_message(&[&alice, &below, &namesake]), told);
+    let message = "the certificate of the CA /C=IT/CN=Low has an invalid signature: it was not made with the key of /C=IT/CN=Grid CA";
+    assert_eq!(ca_dir.rejection_message(&[&alice, &below, &namesake]), message);
 }
 
 #[test]
@@ -125,8 +125,8 @@ fn validity_of_every_certificate_is_checked() {
 
     let old = new_ca(past);
     let of_old = old.issue(user_certificate("/CN=Alice"));
-    let told = "the certificate of the CA /CN=CA expired on 2027-01-10 00:00 UTC";
-    assert_eq!(TestCaDir::new(&[&old]).rejection_message(&[&of_old]), told);
+    let message = "the certificate of the CA /CN=CA expired on 2027-01-10 00:00 UTC";
+    assert_eq!(TestCaDir::new(&[&old]).rejection_message(&[&of_old]), message);
     let proxy = alice(("20260101000000Z", "20300101000000Z"));
     let proxy = (
         proxy.issue(
@@ -152,7 +152,7 @@ fn renewed_ca_certificate_replaces_the_old_one() {
     let alice = old.issue(user_certificate("/CN=Alice"));
     let ca_dir = TestCaDir::new(&[&old]);
     let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
-    let ends = |cas: &TrustedCas| cas.reports().map(|one| one.not_after).collect::<Vec<_>>();
+    let ends = |cas: &TrustedCas| cas.reports().map(|report| report.not_after).collect::<Vec<_>>();
     // `voms-proxy-init2` also sends the root, in its old or its new version.
     let judge = |now| {
         let cas = trust.trusted_cas();
@@ -221,6 +221,6 @@ fn unknown_critical_extensions_are_rejected() {
         "authorities of the grid mark their policy so"
     );
     assert!(ca_dir.validate(&[&with("1.2.3.4", false, b"\x05\x00")]).is_ok());
-    let told = "the certificate has an unknown critical extension (1.2.3.4)";
-    assert_eq!(ca_dir.rejection_message(&[&with("1.2.3.4", true, b"\x05\x00")]), told);
+    let message = "the certificate has an unknown critical extension (1.2.3.4)";
+    assert_eq!(ca_dir.rejection_message(&[&with("1.2.3.4", true, b"\x05\x00")]), message);
 }

@@ -48,7 +48,7 @@ fn unusable_files_are_reported() {
     let ca = root_ca("/CN=CA");
     let utf16 = pem("CERTIFICATE", &ca.der).encode_utf16().flat_map(u16::to_le_bytes).collect();
     let none = "contains no usable certificate; the supported formats are PEM and DER";
-    for (content, told) in [
+    for (content, message) in [
         (Vec::new(), vec![none.to_owned()]),
         (b"nothing".to_vec(), vec![none.to_owned()]),
         (utf16, vec![none.to_owned()]),
@@ -77,7 +77,7 @@ fn unusable_files_are_reported() {
     ] {
         let ca_dir = TestCaDir::new(&[&ca]);
         ca_dir.write("odd.0", &content);
-        assert_eq!(ca_dir.findings(), told.iter().map(|text| format!("odd.0: {text}")).collect::<Vec<_>>());
+        assert_eq!(ca_dir.findings(), message.iter().map(|text| format!("odd.0: {text}")).collect::<Vec<_>>());
         assert_eq!(ca_dir.load().len(), 1);
     }
     let empty = TestCaDir::new(&[]);
@@ -110,8 +110,8 @@ fn links_are_treated_as_names_of_one_file() {
     ca_dir.write("4567abcd.r0", &ca.revocation_list("20270101000000Z", "20270201000000Z", &[], &[]));
     let authorities = ca_dir.load();
     assert_eq!(authorities.len(), 1);
-    let told = "cannot be used, so users of /CN=CA are rejected: it has no rule for this CA";
-    assert_eq!(ca_dir.findings(), [format!("0123abcd.signing_policy: {told}")]);
+    let message = "cannot be used, so users of /CN=CA are rejected: it has no rule for this CA";
+    assert_eq!(ca_dir.findings(), [format!("0123abcd.signing_policy: {message}")]);
 }
 
 #[test]
@@ -121,18 +121,18 @@ fn sha1_is_accepted_for_a_root_but_not_for_a_user() {
     let ca_dir = TestCaDir::new(&[]);
     ca_dir.write("sha1.0", &read("sha1-ca.pem"));
     ca_dir.write("sha1.r0", &read("sha1-ca.crl"));
-    let judge = |file: &str| {
+    let check = |file: &str| {
         let chain = crate::vectors::certificates(&format!("openssl/{file}"));
         ca_dir.load().validate_client(&chain, NOW).map(drop).map_err(|error| error.to_string())
     };
     assert_eq!(ca_dir.findings(), [""; 0]);
-    assert_eq!(judge("sha256-person.pem"), Ok(()));
+    assert_eq!(check("sha256-person.pem"), Ok(()));
     let weak = "the certificate was signed by /CN=Old CA with an algorithm that is too weak or not supported: the minimum is SHA-256";
-    assert_eq!(judge("sha1-person.pem"), Err(weak.to_owned()));
-    assert_eq!(judge("revoked-person.pem"), Err("the certificate was revoked by /CN=Old CA".to_owned()));
-    assert_eq!(judge("small-person.pem"), Err("the certificate cannot be used: key too small: 1024 bits".to_owned()));
+    assert_eq!(check("sha1-person.pem"), Err(weak.to_owned()));
+    assert_eq!(check("revoked-person.pem"), Err("the certificate was revoked by /CN=Old CA".to_owned()));
+    assert_eq!(check("small-person.pem"), Err("the certificate cannot be used: key too small: 1024 bits".to_owned()));
     assert_eq!(
-        judge("small-proxy.pem"),
+        check("small-proxy.pem"),
         Err("the proxy certificate cannot be used: key too small: 1024 bits".to_owned())
     );
 }
@@ -180,20 +180,20 @@ fn partially_written_file_keeps_its_previous_contents() {
         ca_dir.write(file, whole);
     }
     let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
-    let judge = |one: &CertificateHolder, now| {
-        let judged = trust.trusted_cas().validate_client(&certificates(&[one]), now);
+    let check = |item: &CertificateHolder, now| {
+        let judged = trust.trusted_cas().validate_client(&certificates(&[item]), now);
         judged.map_or_else(|error| error.reason(), |_| "in")
     };
-    let all = |now| [&alice, &bob, &french_user].map(|one| judge(one, now));
+    let all = |now| [&alice, &bob, &french_user].map(|item| check(item, now));
     assert_eq!(all(NOW), ["in", "revoked", "signing_policy"]);
     for (file, whole) in &files {
         for written in [0, whole.len() / 2] {
             fs::write(ca_dir.0.path().join(file), &whole[..written]).unwrap();
             trust.refresh(NOW).unwrap();
             let now = trust.trusted_cas();
-            let told = now.findings().iter().find(|one| one.file == *file);
+            let message = now.findings().iter().find(|item| item.file == *file);
             assert!(
-                told.is_some_and(|one| one.text.ends_with("its previous contents remain in effect")),
+                message.is_some_and(|item| item.text.ends_with("its previous contents remain in effect")),
                 "{:?}",
                 now.findings()
             );
@@ -212,11 +212,11 @@ fn partially_written_file_keeps_its_previous_contents() {
     // The last good list applies until it expires or is removed.
     fs::write(ca_dir.0.path().join("ca.r0"), "").unwrap();
     trust.refresh(NOW).unwrap();
-    assert_eq!((judge(&alice, NOW), judge(&alice, seconds_after_now(3_601))), ("in", "revocation_list"));
+    assert_eq!((check(&alice, NOW), check(&alice, seconds_after_now(3_601))), ("in", "revocation_list"));
     fs::write(ca_dir.0.path().join("ca.pem"), "").unwrap();
     trust.refresh(NOW).unwrap();
-    assert_eq!(judge(&alice, NOW), "in");
+    assert_eq!(check(&alice, NOW), "in");
     fs::remove_file(ca_dir.0.path().join("ca.pem")).unwrap();
     trust.refresh(NOW).unwrap();
-    assert_eq!(judge(&alice, NOW), "unknown_authority");
+    assert_eq!(check(&alice, NOW), "unknown_authority");
 }

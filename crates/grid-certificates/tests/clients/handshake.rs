@@ -83,7 +83,7 @@ fn connect(
         .with_single_cert(vec![host.der.clone()], host.private_key())
         .unwrap();
     let mut client_provider = crypto_provider();
-    client_provider.kx_groups.retain(|one| group.is_none_or(|group| one.name() == group));
+    client_provider.kx_groups.retain(|candidate| group.is_none_or(|group| candidate.name() == group));
     let client =
         ClientConfig::builder_with_provider(Arc::new(client_provider)).with_protocol_versions(&[version]).unwrap();
     let client = client.dangerous().with_custom_certificate_verifier(Arc::new(AcceptAnyServer(provider)));
@@ -197,8 +197,8 @@ fn worthless_proof_is_rejected_with_a_reason() {
         ] {
             let error = connect(KeyPossessionVerifier::mandatory(&crypto_provider()), version, None, Some(identity))
                 .unwrap_err();
-            let refused = handshake_rejection(&error).unwrap();
-            assert_eq!((refused.reason(), refused.to_string().as_str()), (reason, message));
+            let rejection = handshake_rejection(&error).unwrap();
+            assert_eq!((rejection.reason(), rejection.to_string().as_str()), (reason, message));
         }
     }
 }

@@ -36,12 +36,12 @@ fn ca_is_constrained_to_a_directory_name() {
     let low = top.issue(CertificateBuilder::new(name("/C=IT/O=Agency/CN=People CA")).with(ca_extension(None)));
     let alice = low.issue(user_certificate("/C=it/O=AGENCY/CN=Alice"));
     let bob = low.issue(user_certificate("/C=IT/O=Other/CN=Bob"));
-    let told =
+    let message =
         "/C=IT/O=Other/CN=Bob is outside the names for which /C=IT/CN=CA may issue certificates (name constraints)";
     // The intermediate CA may be sent by the client, or installed together with the root.
     for ca_dir in [TestCaDir::new(&[&top]), TestCaDir::new(&[&low, &top])] {
         assert!(ca_dir.validate(&[&alice, &low]).is_ok());
-        assert_eq!(ca_dir.rejection_message(&[&bob, &low]), told);
+        assert_eq!(ca_dir.rejection_message(&[&bob, &low]), message);
     }
 }
 

@@ -30,32 +30,32 @@ fn signing_policy_restricts_the_subjects_of_a_ca() {
     let policy = |issuer: &str, rights: &str, subjects: &str| {
         format!("# Comment\n\naccess_id_CA  X509  {issuer}\n{rights} globus CA:sign\ncond_subjects globus {subjects}\n")
     };
-    let one = |subjects| policy(issuer, "pos_rights", subjects);
+    let single_policy = |subjects| policy(issuer, "pos_rights", subjects);
     for (text, is_accepted) in [
-        (one(r#"'"/C=IT/*"'"#), (true, false)),
-        (one(r#"'"/C=FR/*" "/c=it/o=lab/*"'"#), (true, true)),
-        (one(r#""/C=IT/*""#), (true, false)),
-        (one("'/C=IT/*'"), (true, false)),
-        (one("/C=IT/*"), (true, false)),
-        (one(r#"'"/C=IT/O=Lab/CN=Alic?"'"#), (true, false)),
-        (one(r#"'"/C=IT/O=Lab"'"#), (false, false)),
-        (one(r#"'"*"'"#), (true, true)),
-        (one(r#"'"/C=IT/*"'"#).replace('\n', "\r\n"), (true, false)),
-        (format!("\u{feff}{}", one(r#"'"/C=IT/*"'"#)), (true, false)),
+        (single_policy(r#"'"/C=IT/*"'"#), (true, false)),
+        (single_policy(r#"'"/C=FR/*" "/c=it/o=lab/*"'"#), (true, true)),
+        (single_policy(r#""/C=IT/*""#), (true, false)),
+        (single_policy("'/C=IT/*'"), (true, false)),
+        (single_policy("/C=IT/*"), (true, false)),
+        (single_policy(r#"'"/C=IT/O=Lab/CN=Alic?"'"#), (true, false)),
+        (single_policy(r#"'"/C=IT/O=Lab"'"#), (false, false)),
+        (single_policy(r#"'"*"'"#), (true, true)),
+        (single_policy(r#"'"/C=IT/*"'"#).replace('\n', "\r\n"), (true, false)),
+        (format!("\u{feff}{}", single_policy(r#"'"/C=IT/*"'"#)), (true, false)),
         // The name is cut short by its own apostrophe, but the file is still named after the CA and covers only one CA.
         (policy("'/C=US/O=Let's Encrypt'", "pos_rights", r#"'"/C=IT/*"'"#), (true, false)),
         // Older software uses this keyword for the email address.
         (policy(&issuer.replace("emailAddress", "Email"), "pos_rights", r#"'"/C=IT/*"'"#), (true, false)),
-        (one(r#"'"*"'"#) + &policy(issuer, "neg_rights", r#"'"/C=FR/*"'"#), (true, false)),
-        (one(r#"'"/C=IT/*"'"#) + &one(r#"'"/C=FR/*"'"#), (true, true)),
+        (single_policy(r#"'"*"'"#) + &policy(issuer, "neg_rights", r#"'"/C=FR/*"'"#), (true, false)),
+        (single_policy(r#"'"/C=IT/*"'"#) + &single_policy(r#"'"/C=FR/*"'"#), (true, true)),
         // Rules for other CAs do not apply.
-        (one(r#"'"/C=IT/*"'"#) + &policy("'/CN=Other'", "pos_rights", r#"'"*"'"#), (true, false)),
+        (single_policy(r#"'"/C=IT/*"'"#) + &policy("'/CN=Other'", "pos_rights", r#"'"*"'"#), (true, false)),
         (
             policy("'/CN=Other'", "pos_rights", r#"'"/C=IT/*"'"#) + &policy("'/CN=Third'", "pos_rights", r#"'"*"'"#),
             (false, false),
         ),
         ("nothing".to_owned(), (false, false)),
-        (one(r#"'"/C=IT/*"#), (false, false)),
+        (single_policy(r#"'"/C=IT/*"#), (false, false)),
     ] {
         assert_eq!(accepted_users(&ca, &[("ca0.signing_policy", &text)]), is_accepted, "{text}");
     }

@@ -40,8 +40,8 @@ fn proxies_of_proxies_lead_to_their_owner() {
     assert_eq!(ca_dir.validate(&chain.iter().collect::<Vec<_>>()).unwrap().proxies, 10);
     chain[1..].reverse();
     chain.insert(0, chain[0].proxy(&[full_proxy_info()]));
-    let told = ca_dir.rejection_message(&chain.iter().collect::<Vec<_>>());
-    assert!(told.ends_with("the chain has more than 10 proxies"), "{told}");
+    let message = ca_dir.rejection_message(&chain.iter().collect::<Vec<_>>());
+    assert!(message.ends_with("the chain has more than 10 proxies"), "{message}");
 }
 
 #[test]
@@ -65,7 +65,7 @@ fn invalid_proxy_is_rejected_with_a_reason() {
     let information = |critical, value: &[u8]| extension("1.3.6.1.5.5.7.1.14", critical, value);
     let all = sequence(&[&object_id(INHERIT_ALL)]);
     let with_policy = sequence(&[&sequence(&[&object_id(INHERIT_ALL), &element(4, &[b"x"])])]);
-    for (extensions, told) in [
+    for (extensions, message) in [
         (vec![information(false, &sequence(&[&all]))], "the proxy information is not critical"),
         (
             vec![full_proxy_info(), extension("2.5.29.17", false, &sequence(&[&element(0x82, &[b"a"])]))],
@@ -91,16 +91,19 @@ fn invalid_proxy_is_rejected_with_a_reason() {
         (vec![proxy_cert_info("1.2.3.4", None)], "its policy is in an unknown language"),
     ] {
         let prefix = ca_dir.validate(&[&alice.proxy(&extensions), &alice]).unwrap_err();
-        assert_eq!(prefix.to_string(), format!("the proxy certificate /O=Lab/CN=Alice/CN=12345 is rejected: {told}"));
+        assert_eq!(
+            prefix.to_string(),
+            format!("the proxy certificate /O=Lab/CN=Alice/CN=12345 is rejected: {message}")
+        );
         assert_eq!(prefix.reason(), "proxy");
     }
     assert!(ca_dir.validate(&[&alice.proxy(&[full_proxy_info(), usage(0x80)]), &alice]).is_ok());
     let of_authority = ca.proxy(&[full_proxy_info()]);
     assert!(ca_dir.rejection_message(&[&of_authority, &ca]).ends_with("it was signed by a CA"));
     for bad in [&b""[..], b"\x30\x00", b"\x30\x03\x02\x01\x05", b"\x30\x05\x02\x01\xff\x30\x00"] {
-        let told = ca_dir.rejection_message(&[&alice.proxy(&[information(true, bad)]), &alice]);
+        let message = ca_dir.rejection_message(&[&alice.proxy(&[information(true, bad)]), &alice]);
         assert_eq!(
-            told,
+            message,
             "certificate 1 of the presented chain cannot be parsed: its proxy information cannot be parsed"
         );
     }
@@ -134,16 +137,16 @@ fn a_proxy_is_named_after_its_issuer() {
     // Java encodes the strings differently.
     assert!(ca_dir.validate(&[&proxy(name_with_tag(PRINTABLE, proper), None), &mira]).is_ok());
     let joined = "/O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example";
-    let told = ca_dir.rejection_message(&[&proxy(name(&format!("{joined}/CN=1")), None), &mira]);
+    let message = ca_dir.rejection_message(&[&proxy(name(&format!("{joined}/CN=1")), None), &mira]);
     assert_eq!(
-        told,
+        message,
         "the proxy certificate /O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example/CN=1 is rejected: its subject should be \
          /O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example/CN=…"
     );
-    let told = ca_dir.rejection_message(&[&proxy(name(&format!("{joined}/CN=1")), Some(name(joined))), &mira]);
+    let message = ca_dir.rejection_message(&[&proxy(name(&format!("{joined}/CN=1")), Some(name(joined))), &mira]);
     let names = "its stated issuer is /O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example, but it was signed by \
                  /O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example";
-    assert!(told.ends_with(names), "{told}");
+    assert!(message.ends_with(names), "{message}");
     for subject in ["/O=Lab/CN=Bob/CN=1", "/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example", "/CN=1"] {
         assert_eq!(
             ca_dir.validate(&[&proxy(name_with_tag(UTF8, subject), None), &mira]).unwrap_err().reason(),

@@ -22,14 +22,14 @@ fn revocation_is_checked_only_for_cas_that_have_a_crl() {
     let ca_dir = TestCaDir::new(&[&first, &second]);
     ca_dir.write("ca1.r0", &second.revocation_list(ISSUED, NEXT, &[vec![0, 0x80], vec![5]], &[]));
     let cas = ca_dir.load();
-    let judge = |one: &CertificateHolder| {
-        cas.validate_client(&certificates(&[one]), NOW).map(drop).map_err(|error| error.to_string())
+    let check = |item: &CertificateHolder| {
+        cas.validate_client(&certificates(&[item]), NOW).map(drop).map_err(|error| error.to_string())
     };
     let (alice, bob) = alice_and_bob(&first);
-    assert_eq!((judge(&alice), judge(&bob)), (Ok(()), Ok(())));
+    assert_eq!((check(&alice), check(&bob)), (Ok(()), Ok(())));
     let (alice, bob) = alice_and_bob(&second);
-    assert_eq!((judge(&alice), judge(&bob)), (Ok(()), Err("the certificate was revoked by /CN=Second".to_owned())));
-    let lists: Vec<_> = cas.reports().map(|one| one.revocation).collect();
+    assert_eq!((check(&alice), check(&bob)), (Ok(()), Err("the certificate was revoked by /CN=Second".to_owned())));
+    let lists: Vec<_> = cas.reports().map(|item| item.revocation).collect();
     assert_eq!(lists, [CrlStatus::Missing, CrlStatus::Present { next_update: Some(seconds_after_now(1_440_000)) }]);
     let findings: Vec<_> = cas.findings().iter().map(ToString::to_string).collect();
     assert_eq!(findings, ["ca0: /CN=First has no revocation list: certificates that it has revoked are accepted"]);
@@ -40,7 +40,7 @@ fn single_finding_reports_that_no_ca_has_a_crl() {
     let cas: Vec<_> = (0..5).map(|number| root_ca(&format!("/CN=CA {number}"))).collect();
     let ca_dir = TestCaDir::new(&cas.iter().collect::<Vec<_>>());
     let expected = "none of the 5 CAs has a revocation list: certificates that they have revoked are accepted; is fetch-crl running?";
-    assert_eq!(ca_dir.load().findings().iter().map(|one| one.text.as_str()).collect::<Vec<_>>(), [expected]);
+    assert_eq!(ca_dir.load().findings().iter().map(|item| item.text.as_str()).collect::<Vec<_>>(), [expected]);
     ca_dir.write("ca0.r0", &cas[0].revocation_list(ISSUED, NEXT, &[], &[]));
     assert_eq!(ca_dir.load().findings().len(), 4);
 }
@@ -53,22 +53,22 @@ fn only_the_newest_crl_applies() {
     // This list expires in two minutes and revokes Alice by mistake.
     ca_dir.write("ca0.r0", &ca.revocation_list(ISSUED, "20270115080200Z", &[vec![1]], &[]));
     let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
-    let judge = |one: &CertificateHolder, now| {
-        let judged = trust.trusted_cas().validate_client(&certificates(&[one]), now);
+    let check = |item: &CertificateHolder, now| {
+        let judged = trust.trusted_cas().validate_client(&certificates(&[item]), now);
         judged.map_or_else(|error| error.reason(), |_| "in")
     };
-    assert_eq!((judge(&alice, NOW), judge(&bob, NOW)), ("revoked", "in"));
+    assert_eq!((check(&alice, NOW), check(&bob, NOW)), ("revoked", "in"));
     assert_eq!(
-        (judge(&alice, seconds_after_now(121)), judge(&bob, seconds_after_now(121))),
+        (check(&alice, seconds_after_now(121)), check(&bob, seconds_after_now(121))),
         ("revoked", "revocation_list")
     );
     ca_dir.write("ca0.r0", &ca.revocation_list("20270115080100Z", NEXT, &[vec![0, 0x80]], &[]));
     assert!(trust.refresh(seconds_after_now(121)).unwrap().is_some());
-    assert_eq!((judge(&alice, seconds_after_now(121)), judge(&bob, seconds_after_now(121))), ("in", "revoked"));
+    assert_eq!((check(&alice, seconds_after_now(121)), check(&bob, seconds_after_now(121))), ("in", "revoked"));
     // An older list next to it changes nothing.
     ca_dir.write("ca0.r1", &ca.revocation_list(ISSUED, NEXT, &[vec![1]], &[]));
     assert!(trust.refresh(seconds_after_now(121)).unwrap().is_some());
-    assert_eq!((judge(&alice, seconds_after_now(121)), judge(&bob, seconds_after_now(121))), ("in", "revoked"));
+    assert_eq!((check(&alice, seconds_after_now(121)), check(&bob, seconds_after_now(121))), ("in", "revoked"));
 }
 
 #[test]

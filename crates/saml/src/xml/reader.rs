@@ -68,7 +68,7 @@ fn resolve_name(scope: &NamespaceScope, raw_name: &str, default: bool) -> Result
         return Err(malformed(format_args!("{raw_name} is not a valid name")));
     }
     let (prefix, namespace) = match scope.get(prefix) {
-        Some((known, namespace)) if default || !prefix.is_empty() => (Arc::clone(known), Arc::clone(namespace)),
+        Some((declared, namespace)) if default || !prefix.is_empty() => (Arc::clone(declared), Arc::clone(namespace)),
         _ if prefix.is_empty() => (Arc::default(), Arc::default()),
         _ if prefix == "xml" => (prefix.into(), XML.into()),
         _ => return Err(malformed(format_args!("the prefix {prefix} is not declared"))),

@@ -7,7 +7,7 @@ pub(super) type NamespaceBinding = (Arc<str>, Arc<str>);
 
 #[derive(Debug)]
 struct Declarations {
-    own: Vec<NamespaceBinding>,
+    bindings: Vec<NamespaceBinding>,
     outer: NamespaceScope,
 }
 
@@ -18,17 +18,17 @@ pub(crate) struct NamespaceScope(Option<Arc<Declarations>>);
 
 impl NamespaceScope {
     /// Returns the scope extended with these declarations.
-    pub(super) fn with_bindings(self, own: Vec<NamespaceBinding>) -> Self {
-        if own.is_empty() { self } else { Self(Some(Arc::new(Declarations { own, outer: self }))) }
+    pub(super) fn with_bindings(self, bindings: Vec<NamespaceBinding>) -> Self {
+        if bindings.is_empty() { self } else { Self(Some(Arc::new(Declarations { bindings, outer: self }))) }
     }
 
     /// Returns all declarations, innermost first, including those that are shadowed.
     pub(super) fn bindings(&self) -> impl Iterator<Item = &NamespaceBinding> {
         std::iter::successors(self.0.as_deref(), |inner| inner.outer.0.as_deref())
-            .flat_map(|declarations| &declarations.own)
+            .flat_map(|declarations| &declarations.bindings)
     }
 
     pub(super) fn get(&self, prefix: &str) -> Option<&NamespaceBinding> {
-        self.bindings().find(|(known, _)| &**known == prefix)
+        self.bindings().find(|(declared, _)| &**declared == prefix)
     }
 }

@@ -30,8 +30,8 @@ impl Read for Tx<'_> {
     fn find<U: UniqueIndex>(&self, key: &U::Key) -> Result<Option<StoredRecord<U::Table>>, AbortError> {
         const { assert!(U::UNIQUE && is_index_declared::<U>(), "not a unique index of its table") }
         let physical = layout::index_key(U::ID, &key.to_bytes());
-        let holder = if let Some(own) = self.index.get(&physical) {
-            own.clone()
+        let holder = if let Some(pending) = self.index.get(&physical) {
+            pending.clone()
         } else {
             let value = self.view.kv.get(Keyspace::State, &physical)?;
             // An index entry changes only together with its record, and `get` guards the record. Only a missing entry

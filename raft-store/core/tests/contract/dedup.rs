@@ -89,13 +89,13 @@ fn outcomes_are_purged_after_retention_identically_on_every_replica() {
     for number in 0..count {
         at(number, 1_000 + number, 30_000);
     }
-    let kept = 1_000 + OUTCOME_RETENTION_MS + OUTCOME_PURGE_STEP as u64 - 1;
-    assert!(at(0, kept, 30_000).duplicate, "remembered for the whole of its time");
-    at(count, kept + 1, u64::MAX);
-    let again = at(0, kept + 2, 30_000);
+    let retained_until = 1_000 + OUTCOME_RETENTION_MS + OUTCOME_PURGE_STEP as u64 - 1;
+    assert!(at(0, retained_until, 30_000).duplicate, "remembered for the whole of its time");
+    at(count, retained_until + 1, u64::MAX);
+    let again = at(0, retained_until + 2, 30_000);
     assert_eq!((again.verdict, again.duplicate), (ApplyVerdict::Late, false), "forgotten, and too late to do harm");
     for number in count + 1..count + 9 {
-        at(number, 10 * kept + number, u64::MAX);
+        at(number, 10 * retained_until + number, u64::MAX);
     }
     assert!(steady.outcomes.len() < OUTCOME_PURGE_STEP);
 

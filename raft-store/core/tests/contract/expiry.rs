@@ -44,11 +44,11 @@ fn record_read_as_live_must_be_live_at_commit() {
     ];
     for read in reads {
         let mut replica = replica_with_account(1, account_expiring_at("a", 2_000));
-        let (seen, entry) = replica.evaluate(2, 1_500, 9_000, |tx| Ok(read(tx))).unwrap();
-        assert_eq!(seen, 1);
+        let (observed, entry) = replica.evaluate(2, 1_500, 9_000, |tx| Ok(read(tx))).unwrap();
+        assert_eq!(observed, 1);
         assert_eq!(replica.apply_one(&with_stamp(&entry, 2_000)).verdict, ApplyVerdict::TimeGuard);
-        let (seen, entry) = replica.evaluate(3, 1_500, 9_000, |tx| Ok(read(tx))).unwrap();
-        assert_eq!(seen, 0, "a view is never older than the last stamp");
+        let (observed, entry) = replica.evaluate(3, 1_500, 9_000, |tx| Ok(read(tx))).unwrap();
+        assert_eq!(observed, 0, "a view is never older than the last stamp");
         assert_eq!(replica.apply_one(&with_stamp(&entry, 2_000)).verdict, ApplyVerdict::Committed);
     }
 }
@@ -57,8 +57,8 @@ fn record_read_as_live_must_be_live_at_commit() {
 fn record_read_as_expired_must_be_expired_at_commit() {
     let mut replica = replica_with_account(1, account_expiring_at("a", 2_000));
     for (number, stamp, verdict) in [(2, 1_999, ApplyVerdict::TimeGuard), (3, 2_000, ApplyVerdict::Committed)] {
-        let (seen, entry) = replica.evaluate(number, 2_500, 9_000, |tx| tx.get::<Accounts>(&key(1))).unwrap();
-        assert!(seen.is_none());
+        let (observed, entry) = replica.evaluate(number, 2_500, 9_000, |tx| tx.get::<Accounts>(&key(1))).unwrap();
+        assert!(observed.is_none());
         assert_eq!(replica.apply_one(&with_stamp(&entry, stamp)).verdict, verdict);
     }
 }

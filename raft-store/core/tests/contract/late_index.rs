@@ -75,7 +75,7 @@ impl Fixture {
 
     /// Reads the index both as a set and by a scan, and returns the common result or the error.
     fn find_by_colour(&self, colour: u32) -> Result<Vec<u32>, AbortError> {
-        let numbers = |found: Vec<StoredRecord<Shirts>>| found.iter().map(|one| one.key).collect::<Vec<_>>();
+        let numbers = |found: Vec<StoredRecord<Shirts>>| found.iter().map(|record| record.key).collect::<Vec<_>>();
         let (guarded, _) = self.replica.evaluate(0, NOW, NOW, |tx| tx.all::<ShirtsOfColour>(&colour))?;
         let scanned = self.replica.with_view(NOW, |view| Ok(view.scan_index::<ByColour>(&colour)))?;
         let guarded = numbers(guarded);

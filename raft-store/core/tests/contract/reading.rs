@@ -10,7 +10,7 @@ use crate::tables::{
 };
 
 fn emails<T: Read>(read: &T) -> Result<Vec<String>, AbortError> {
-    Ok(read.all::<InRealm>(&(REALM.to_owned(),))?.into_iter().map(|it| it.row.email).collect())
+    Ok(read.all::<InRealm>(&(REALM.to_owned(),))?.into_iter().map(|record| record.row.email).collect())
 }
 
 #[test]
@@ -50,8 +50,8 @@ fn a_transaction_reads_its_own_writes_in_the_order_they_will_have() {
         assert!(tx.delete::<Accounts>(&key(2))?);
         assert!(tx.get::<Accounts>(&key(2))?.is_none());
         assert!(tx.find::<ByEmail>(&(REALM.to_owned(), "d".to_owned()))?.is_none());
-        assert_eq!(tx.get::<Accounts>(&key(4))?.map(|it| it.revision), Some(Revision::UNCOMMITTED));
-        let in_group: Vec<u8> = tx.all::<InGroup>(&(REALM.to_owned(), 0))?.iter().map(|it| it.key.1).collect();
+        assert_eq!(tx.get::<Accounts>(&key(4))?.map(|record| record.revision), Some(Revision::UNCOMMITTED));
+        let in_group: Vec<u8> = tx.all::<InGroup>(&(REALM.to_owned(), 0))?.iter().map(|record| record.key.1).collect();
         assert_eq!(in_group, [1, 4, 5, 6]);
         assert!((4..=5).contains(&tx.count_bound::<InGroup>(&(REALM.to_owned(), 0))?));
         emails(tx)
@@ -132,7 +132,7 @@ fn listing_continues_after_its_cursor_and_stays_in_its_realm() {
     let page = |after: Option<(&str, u8)>, limit: usize| {
         let after = after.map(|(realm, number)| (realm.to_owned(), number));
         let rows = replica.with_view(0, |view| view.scan::<Accounts>(&(REALM.to_owned(),), after.as_ref(), limit));
-        rows.into_iter().map(|it| format!("{}{}", it.key.0, it.key.1)).collect::<Vec<_>>()
+        rows.into_iter().map(|record| format!("{}{}", record.key.0, record.key.1)).collect::<Vec<_>>()
     };
     assert_eq!(page(None, 2), ["r1", "r2"]);
     assert_eq!(page(Some(("r", 2)), 2), ["r3"]);
@@ -181,7 +181,7 @@ fn listing_skips_expired_records() {
         Ok(())
     });
     let rows = replica.with_view(2_000, |view| view.scan::<Accounts>(&(REALM.to_owned(),), None, 5));
-    assert_eq!(rows.iter().map(|it| it.key.1).collect::<Vec<_>>(), [99]);
+    assert_eq!(rows.iter().map(|record| record.key.1).collect::<Vec<_>>(), [99]);
 }
 
 #[test]

@@ -83,7 +83,9 @@ pub(crate) trait ScriptTarget {
 
 /// Returns a name with bytes that an encoding might get wrong.
 fn name(number: u8) -> String {
-    ["", "a", "a\0", "a\u{1}", "b"].get(usize::from(number)).map_or_else(|| format!("n{number}"), |it| (*it).to_owned())
+    ["", "a", "a\0", "a\u{1}", "b"]
+        .get(usize::from(number))
+        .map_or_else(|| format!("n{number}"), |text| (*text).to_owned())
 }
 
 fn account(draft: &AccountDraft, now: u64) -> Account {

@@ -28,7 +28,7 @@ fn rejected_write_leaves_nothing_behind() {
             let one = tx.insert::<Accounts>(key(4), Account { aliases, ..account("expired") })?;
             let two = tx.put::<Accounts>(key(2), account("held"))?;
             let three = tx.insert::<Accounts>(key(1), account("new"))?;
-            Ok([one, two, three].map(|it| it.map_err(|taken| taken.index)))
+            Ok([one, two, three].map(|result| result.map_err(|taken| taken.index)))
         })
         .unwrap();
     assert_eq!(error, [Err("accounts.alias"), Err("accounts.email"), Err("accounts")]);
@@ -47,7 +47,7 @@ fn unique_key_can_move_to_another_record_within_one_transaction() {
         .0
         .unwrap();
     let (swapped, _) = replica.commit(2, 1_000, |tx| {
-        assert_eq!(tx.put::<Accounts>(key(1), account("b"))?.map_err(|it| it.index), Err("accounts.email"));
+        assert_eq!(tx.put::<Accounts>(key(1), account("b"))?.map_err(|result| result.index), Err("accounts.email"));
         tx.put::<Accounts>(key(1), account(""))?.unwrap();
         tx.put::<Accounts>(key(2), account("a"))?.unwrap();
         tx.put::<Accounts>(key(1), account("b"))
@@ -55,8 +55,8 @@ fn unique_key_can_move_to_another_record_within_one_transaction() {
     swapped.unwrap();
     assert_consistent(&replica);
     let holder = |email: &str| replica.with_view(0, |view| view.find::<ByEmail>(&(REALM.to_owned(), email.to_owned())));
-    assert_eq!(holder("a").map(|it| it.key.1), Some(2));
-    assert_eq!(holder("b").map(|it| it.key.1), Some(1));
+    assert_eq!(holder("a").map(|result| result.key.1), Some(2));
+    assert_eq!(holder("b").map(|result| result.key.1), Some(1));
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn deleting_frees_every_key_and_deleting_nothing_is_no_error() {
     assert_consistent(&replica);
     replica.commit(4, 1_000, |tx| tx.insert::<Accounts>(key(2), row)).0.unwrap();
     let found = replica.with_view(0, |view| view.find::<ByAlias>(&(REALM.to_owned(), "x".to_owned())));
-    assert_eq!(found.map(|it| it.key.1), Some(2));
+    assert_eq!(found.map(|result| result.key.1), Some(2));
 }
 
 #[test]
