@@ -1,5 +1,5 @@
-// A token endpoint by npm's oidc-provider, in one process, with its store in memory: JWT access tokens as the bench asks Woad
-// for them, by client_credentials, for a device and by exchange.
+// A single-process token endpoint on npm's oidc-provider, with an in-memory store. It issues the same JWT access tokens that
+// the benchmark requests from Woad, through the client credentials, device and token exchange grants.
 //
 //   node oidc-provider.mjs ES256|RS256 PORT CLIENT_ID CLIENT_SECRET SCOPE
 
@@ -53,7 +53,7 @@ const provider = new Provider(issuer, {
   },
 });
 
-// It has no exchange of its own: the least that one does is to check the subject token and to sign another for its subject.
+// The library has no token exchange. This minimal one validates the subject token and signs a new one for its subject.
 const publicKey = createPublicKey(privateKey);
 const exchange = async (ctx) => {
   const { client, params } = ctx.oidc;

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# voms-server.sh PORT DATABASE-PORT FOLDER VECTORS: Debian's voms-server over MariaDB, both on loopback, with the host
-# certificate and the authorities in VECTORS. Their files go to FOLDER. They end with standard input.
+# voms-server.sh PORT DATABASE-PORT DIR VECTORS: runs Debian's voms-server and MariaDB on loopback, with the host
+# certificate and the CAs in VECTORS. Their files are written to DIR. Both exit when standard input is closed.
 set -euo pipefail
-# The server starts processes of its own, which end with this one when it is the first of a namespace.
+# The server starts child processes, which exit with this process if it is the first in a PID namespace.
 [[ $$ == 1 ]] || exec unshare --pid --fork --kill-child "$0" "$@"
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 port=$1 database=$2 folder=$3 vectors=$4
@@ -23,7 +23,7 @@ until "${client[@]}" --execute='SELECT 1' >/dev/null 2>&1; do
 done
 "${client[@]}" <"$here/voms.sql"
 
-# The file must end in a newline, and its mode be 640.
+# The file must end with a newline and have mode 640.
 (umask 027 && printf 'not-a-secret\n' >"$folder/password")
 (umask 077 && cp "$vectors/pki/host.key.pem" "$folder/host.key.pem")
 chmod 640 "$folder/password"
@@ -44,7 +44,7 @@ cat >"$folder/voms.conf" <<END
 --timeout=43200
 END
 "$root/usr/sbin/voms" -conf "$folder/voms.conf" -foreground
-# That has left a process behind which answers.
+# The server keeps running in the background.
 cat >/dev/null
 kill -KILL -1
 wait

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::bail;
-use woad_tests::{Cluster as Processes, NodeSpec, find_program};
+use woad_tests::{Cluster, NodeSpec, find_program};
 
 use crate::durable_writes::{self, PUT_BYTES};
 use crate::etcd::{KEYS, KvCluster, KvWorkload};
@@ -68,7 +68,7 @@ async fn compare_tokens(release: EarlierRelease<'_>, dir: &Path, report: &mut Re
     let start = async |program| {
         let wrapper = ProcessWrapper { cpu, ..ProcessWrapper::default() }.args();
         let mut cluster =
-            Processes::start_from_specs(vec![NodeSpec { program, wrapper, ..plain_site()? }], 1, dir).await?;
+            Cluster::start_from_specs(vec![NodeSpec { program, wrapper, ..plain_site()? }], 1, dir).await?;
         cluster.hide_info_logs();
         anyhow::Ok(cluster)
     };

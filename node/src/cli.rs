@@ -52,9 +52,11 @@ pub enum Command {
     /// binary.
     #[command(hide = true)]
     SupportedLevel,
-    /// Print the configuration reference (docs/configuration.md).
+    /// Print the configuration reference (docs/reference/configuration.md).
     ConfigReference,
-    /// Print the metrics reference (docs/metrics.md).
+    /// Print the reference of fixed limits (docs/reference/limits.md).
+    LimitsReference,
+    /// Print the metrics reference (docs/reference/metrics.md).
     MetricsReference,
     /// Print a shell completion script.
     Completion {

@@ -1,4 +1,4 @@
-//! Exit codes, which tell a supervisor whether to restart the process (docs/runbook.md). The numbers are those of
+//! Exit codes, which tell a supervisor whether to restart the process (docs/operate/runbook.md). The numbers are those of
 //! sysexits(3).
 
 use std::process::ExitCode;

@@ -32,6 +32,7 @@ fn run_command(cli: &Cli) -> anyhow::Result<ExitCode> {
         Some(Command::Dev(args)) => run_dev(args),
         Some(Command::SupportedLevel) => print(&format!("{}\n", raft_store_core::ClusterLevel::SUPPORTED)),
         Some(Command::ConfigReference) => print(&reference::render_configuration()),
+        Some(Command::LimitsReference) => print(&reference::render_limits()),
         Some(Command::MetricsReference) => print(&reference::render_metrics()?),
         Some(Command::Completion { shell }) => {
             clap_complete::generate(*shell, &mut Cli::command(), "woad", &mut io::stdout().lock());
@@ -43,8 +44,8 @@ fn run_command(cli: &Cli) -> anyhow::Result<ExitCode> {
             Ok(ExitCode::SUCCESS)
         }
         Some(Command::Rejoin { token_file }) => run_rejoin(cli, token_file.as_deref()),
-        Some(Command::Recover(wanted)) => run_recover(cli, wanted),
-        Some(Command::Restore(wanted)) => run_restore(cli, wanted),
+        Some(Command::Recover(command_args)) => run_recover(cli, command_args),
+        Some(Command::Restore(command_args)) => run_restore(cli, command_args),
         Some(Command::RestoreDrill) => Ok(woad::restore::run_drill()?),
         Some(Command::Run) | None => run(cli),
     }

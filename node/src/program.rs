@@ -56,9 +56,9 @@ impl ReleaseInfo {
         if self.level >= level {
             return Ok(());
         }
-        let Self { version, level: known } = self;
+        let Self { version, level: supported_level } = self;
         Err(format!(
-            "version {version} supports cluster levels up to {known}, but this cluster is at level {level}: it \
+            "version {version} supports cluster levels up to {supported_level}, but this cluster is at level {level}: it \
              could not open the node's data; install a newer version"
         ))
     }
@@ -110,16 +110,16 @@ impl NodeBinary {
     fn inspect_installed(&self) -> Result<InstalledBinary, String> {
         let identity =
             FileIdentity::from_path(&self.path).map_err(|error| format!("{}: {error}", self.path.display()))?;
-        let mut known = self.installed.lock();
-        if let Some(known) = known.as_ref().filter(|known| known.identity == identity) {
-            return Ok(known.clone());
+        let mut cached = self.installed.lock();
+        if let Some(cached) = cached.as_ref().filter(|cached| cached.identity == identity) {
+            return Ok(cached.clone());
         }
         let release = if self.startup_identity == Some(identity) {
             Ok(ReleaseInfo { version: VERSION.to_owned(), level: ClusterLevel::SUPPORTED.0 })
         } else {
             self.query_release()
         };
-        Ok(known.insert(InstalledBinary { identity, release }).clone())
+        Ok(cached.insert(InstalledBinary { identity, release }).clone())
     }
 
     /// Queries the installed binary for its version and supported cluster level.
@@ -244,14 +244,17 @@ mod tests {
         let script_for = |level| [("--version", "woad 9"), ("supported-level", level), ("check-config", "")];
         let first = vec![("--version", "woad 0.1.0"), ("check-config", "")];
         let second = [first.clone(), vec![("restore --help", "")]].concat();
-        for (responses, known) in [(script_for("3").to_vec(), 3), (first, 1), (second, 2)] {
+        for (responses, supported_level) in [(script_for("3").to_vec(), 3), (first, 1), (second, 2)] {
             let (program, _folder) = replaced_by(&responses);
             let error = |level| json(&program.status_json(NodeSnapshot { ready: true, level }))["fault"].to_string();
-            let (error, none) = (error(known + 1), error(known));
-            assert!(error.contains(&format!("supports cluster levels up to {known},")) && none == "null", "{error}");
-            let refused = json(&program.restart(known + 1));
-            assert!(refused["refused"].is_string() && !program.stop.is_cancelled(), "{refused}");
-            assert_eq!(json(&program.restart(known))["restarts"], true);
+            let (error, none) = (error(supported_level + 1), error(supported_level));
+            assert!(
+                error.contains(&format!("supports cluster levels up to {supported_level},")) && none == "null",
+                "{error}"
+            );
+            let rejection = json(&program.restart(supported_level + 1));
+            assert!(rejection["refused"].is_string() && !program.stop.is_cancelled(), "{rejection}");
+            assert_eq!(json(&program.restart(supported_level))["restarts"], true);
             assert!(program.is_restarting() && program.stop.is_cancelled());
         }
     }

@@ -52,15 +52,15 @@ mod tests {
 
     #[test]
     fn the_security_model_names_every_path_that_is_open_without_credentials() {
-        let document = include_str!("../../docs/security-model.md");
-        for (what, kinds) in [
-            ("anybody", &[RequirementKind::Public][..]),
-            ("anybody; who is known may do more", &[RequirementKind::OptionalAuth]),
+        let document = include_str!("../../docs/reference/security-model.md");
+        for (label, kinds) in [
+            ("Public", &[RequirementKind::Public][..]),
+            ("Public; authenticated callers can do more", &[RequirementKind::OptionalAuth]),
             (
-                "anybody with a browser; pages show what belongs to who is signed in",
+                "Browser pages; their content depends on the signed-in user",
                 &[RequirementKind::Page, RequirementKind::CsrfCheckedForm],
             ),
-            ("clients; those without a secret give their id alone", &[RequirementKind::ClientCredentials]),
+            ("Clients; public clients send only their ID", &[RequirementKind::ClientCredentials]),
         ] {
             let routes = routes();
             let open = routes.iter().flat_map(Routes::declared).filter(|(.., requires)| kinds.contains(requires));
@@ -69,8 +69,8 @@ mod tests {
                 .map(|(_, path, _)| path.strip_prefix('/').filter(|rest| rest.starts_with('/')).unwrap_or(path))
                 .collect();
             let paths: Vec<_> = paths.into_iter().map(|path| format!("`{path}`")).collect();
-            let row = format!("| {what} | {} |", paths.join(", "));
-            assert!(document.contains(&row), "docs/security-model.md needs this row:\n{row}");
+            let row = format!("| {label} | {} |", paths.join(", "));
+            assert!(document.contains(&row), "docs/reference/security-model.md needs this row:\n{row}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! `woad rejoin`: discards a node's data that must not be served, and joins as a new node (docs/runbook.md, "A damaged
+//! `woad rejoin`: discards a node's data that must not be served, and joins as a new node (docs/operate/runbook.md, "A damaged
 //! node").
 
 use std::fmt::Write as _;

@@ -36,7 +36,7 @@ pub(crate) fn notify_stopping() {
 /// Reports that the process is about to execute a new binary, which will report readiness again.
 pub(crate) fn notify_restarting() {
     match NotifyState::monotonic_usec_now() {
-        Ok(now) => notify(&[NotifyState::Reloading, now, NotifyState::Status("restarts")]),
+        Ok(now) => notify(&[NotifyState::Reloading, now, NotifyState::Status("restarting")]),
         Err(error) => tracing::warn!(%error, "failed to notify systemd of the restart"),
     }
 }
@@ -54,7 +54,7 @@ impl StartupTimeoutExtender {
         }
         let (stop_tx, stop_rx) = channel();
         let extend = move || {
-            notify(&[NotifyState::Status("loading its data"), NotifyState::ExtendTimeoutUsec(EXTEND_USEC)]);
+            notify(&[NotifyState::Status("loading data"), NotifyState::ExtendTimeoutUsec(EXTEND_USEC)]);
             while stop_rx.recv_timeout(EXTEND_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 notify(&[NotifyState::ExtendTimeoutUsec(EXTEND_USEC)]);
             }

@@ -126,8 +126,8 @@ async fn node_without_data_serves_only_operations_until_its_cluster_is_created()
     assert_eq!(node.wait_for_status("/livez", 200).await.status, 200);
     assert!(request_over_tcp(node.https(), "/livez").await.is_none(), "https is closed before there is a cluster");
 
-    let made = request_over_socket(&node.socket(), "POST", "/v1/cluster/init").await.unwrap();
-    assert_eq!(made.status, 201, "{made:?}");
+    let response = request_over_socket(&node.socket(), "POST", "/v1/cluster/init").await.unwrap();
+    assert_eq!(response.status, 201, "{response:?}");
     node.wait_for_status("/readyz", 200).await;
     let again = request_over_socket(&node.socket(), "POST", "/v1/cluster/init").await.unwrap();
     assert_eq!(again.status, 409, "{again:?}");

@@ -104,9 +104,9 @@ async fn no_secret_is_logged_at_any_level() {
     let wrong = format!("{OPERATOR_TOKEN}x");
     let by_tcp = async || TcpStream::connect(operations).await.unwrap();
     assert_eq!(send_request(by_tcp().await, clients, &operator(&wrong), client).await.0, 401);
-    let (status, made) = send_request(by_tcp().await, clients, &operator(OPERATOR_TOKEN), client).await;
-    assert_eq!(status, 201, "{made}");
-    let old = made["client_secret"].as_str().unwrap().to_owned();
+    let (status, created) = send_request(by_tcp().await, clients, &operator(OPERATOR_TOKEN), client).await;
+    assert_eq!(status, 201, "{created}");
+    let old = created["client_secret"].as_str().unwrap().to_owned();
     let rotate = "POST /v1/realms/vo/clients/robot/rotate-secret";
     let (_, rotated) = send_request(by_tcp().await, rotate, &operator(OPERATOR_TOKEN), "").await;
     let secret = rotated["client_secret"].as_str().unwrap().to_owned();
@@ -155,8 +155,8 @@ async fn no_secret_is_logged_at_any_level() {
     let signature = token.rsplit('.').next().unwrap();
     let hidden = [OPERATOR_TOKEN, &old, &secret, signature, &basic(&secret)[6..], &basic(&old)[6..]];
     for (position, secret) in hidden.into_iter().enumerate() {
-        let told = text.lines().find(|line| line.contains(secret));
-        assert_eq!(told, None, "secret {position} is in the log");
+        let leaking_line = text.lines().find(|line| line.contains(secret));
+        assert_eq!(leaking_line, None, "secret {position} is in the log");
     }
 }
 

@@ -77,8 +77,8 @@ async fn new_certificate_is_served_and_invalid_one_is_ignored() {
     let reloader = CertificateReloader::open(files, metrics.tls.clone(), Arc::clone(&now)).unwrap();
     let address = start_server(&reloader).await;
     tokio::spawn(Arc::clone(&reloader).watch());
-    let (seen, protocol) = handshake(address, &first).await.unwrap();
-    assert_eq!(seen, first.to_vec());
+    let (presented, protocol) = handshake(address, &first).await.unwrap();
+    assert_eq!(presented, first.to_vec());
     assert_eq!(protocol, b"h2", "the server prefers HTTP/2");
 
     // The change is detected without a signal.

@@ -1,5 +1,6 @@
-"""An API that checks tokens by the function `check` of docs/applications.md, which lies in a folder as `api.py`.
+"""An API that checks tokens by the function `check` of docs/integrate/token-validation.md.
 
+The function is in the file `api.py`.
 Reads one line of JSON from standard input; prints "done" and whose each token is, null for those that are refused.
 """
 

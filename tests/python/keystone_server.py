@@ -1,5 +1,6 @@
-"""Keystone on SQLite behind Apache, set as docs/integrations.md says. Prints the status of each person's sign-in.
+"""Keystone on SQLite behind Apache, set as docs/integrate/applications/openstack.md says.
 
+Prints the status of each user's sign-in.
 The argument is JSON: folder (with server.pem, server.key and authorities.pem), port, issuer, client_id, client_secret,
 users, password, rules.
 """

@@ -1,4 +1,4 @@
-"""Rucio's REST server on SQLite, set as docs/integrations.md says. Prints what it makes of each token.
+"""Rucio's REST server on SQLite, set as docs/integrate/applications/rucio.md says. Prints what it makes of each token.
 
 The argument is JSON: folder, issuer, client_id, client_secret, subject, tokens.
 """

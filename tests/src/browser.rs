@@ -154,8 +154,12 @@ impl<T: BrowserTransport> Browser<T> {
         form: Option<&[(String, String)]>,
     ) -> Result<HttpResponse> {
         let response = self.transport.exchange(method, path, &self.cookie_header(), form).await?;
-        let set_cookies: Vec<String> =
-            response.headers.get_all(SET_COOKIE).iter().filter_map(|it| Some(it.to_str().ok()?.to_owned())).collect();
+        let set_cookies: Vec<String> = response
+            .headers
+            .get_all(SET_COOKIE)
+            .iter()
+            .filter_map(|header| Some(header.to_str().ok()?.to_owned()))
+            .collect();
         for cookie in set_cookies {
             let mut parts = cookie.split(';');
             let Some((name, value)) = parts.next().and_then(|pair| pair.split_once('=')) else { continue };

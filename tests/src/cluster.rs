@@ -249,8 +249,8 @@ impl Cluster {
         eventually("the new node votes", SETTLE_TIMEOUT, async || {
             let status = node.status().await.ok()?;
             let members = status.get("members")?.as_array()?.clone();
-            let own = members.iter().find(|member| member.get("id").and_then(Value::as_u64) == Some(id))?;
-            own.get("voter")?.as_bool().filter(|voter| *voter)
+            let own_entry = members.iter().find(|member| member.get("id").and_then(Value::as_u64) == Some(id))?;
+            own_entry.get("voter")?.as_bool().filter(|voter| *voter)
         })
         .await
         .map(drop)

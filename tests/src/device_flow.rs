@@ -38,7 +38,7 @@ impl TestApplication {
     pub async fn approve_device(&self, browser: &mut Browser, user: &TestUser, codes: &DeviceCodes) -> Result<()> {
         let page = browser.open(&format!("/device?user_code={}", codes.user_code)).await?;
         let page = browser.log_in(page, &user.user_name, &user.password).await?;
-        ensure!(page.has_input("abort"), "nobody is asked: {page:?}");
+        ensure!(page.has_input("abort"), "no consent prompt: {page:?}");
         let page = browser.approve_consent(page).await?;
         let allowed = matches!(&page, BrowserPage::Rendered { path, .. } if path == "/device?done=allowed");
         ensure!(allowed, "not allowed: {page:?}");

@@ -127,9 +127,9 @@ impl LogSchema {
                     Entry::Vacant(new) => {
                         new.insert(ObservedField { kind: kind.to_owned(), line: line.to_owned() });
                     }
-                    Entry::Occupied(known) if known.get().kind == kind => {}
-                    Entry::Occupied(known) => {
-                        let (path, ObservedField { kind: before, line: other }) = (known.key(), known.get());
+                    Entry::Occupied(existing) if existing.get().kind == kind => {}
+                    Entry::Occupied(existing) => {
+                        let (path, ObservedField { kind: before, line: other }) = (existing.key(), existing.get());
                         bail!(
                             "the log's field {path} is {kind} here, and {before} there; give one of them another name\n\
                              {line}\n{other}"
@@ -154,20 +154,20 @@ pub(crate) fn assert_consistent_types(log: &str) -> Result<()> {
     flock(&file, FlockOperation::LockExclusive)?;
     let mut text = String::new();
     file.read_to_string(&mut text)?;
-    let mut known: LogSchema = serde_json::from_str(&text).unwrap_or_default();
-    if known.program != program_id {
-        known = LogSchema { program: program_id, ..LogSchema::default() };
+    let mut recorded: LogSchema = serde_json::from_str(&text).unwrap_or_default();
+    if recorded.program != program_id {
+        recorded = LogSchema { program: program_id, ..LogSchema::default() };
     }
-    let (before, mut high_volume_lines) = (known.fields.len(), 0);
-    known.add_lines(log.lines().filter(|line| {
+    let (before, mut high_volume_lines) = (recorded.fields.len(), 0);
+    recorded.add_lines(log.lines().filter(|line| {
         let is_high_volume = HIGH_VOLUME_TARGETS.iter().any(|target| line.contains(target));
         high_volume_lines += usize::from(is_high_volume);
         line.starts_with('{') && (!is_high_volume || high_volume_lines <= HIGH_VOLUME_SAMPLE_LINES)
     }))?;
-    if known.fields.len() > before {
+    if recorded.fields.len() > before {
         file.set_len(0)?;
         file.rewind()?;
-        file.write_all(&serde_json::to_vec(&known)?)?;
+        file.write_all(&serde_json::to_vec(&recorded)?)?;
     }
     Ok(())
 }
@@ -183,14 +183,14 @@ mod tests {
         let consistent =
             [r#"{"a":1,"b":{"a":"x"},"c":null,"d":[]}"#, r#"{"a":-2.5,"c":[1],"d":["x"]}"#, r#"{"a":"x","b"#];
         assert_eq!(check(&consistent), Ok(()));
-        for (lines, told) in [
+        for (lines, message) in [
             ([r#"{"a":1}"#, r#"{"a":"1"}"#], "field .a is text here, and a number there"),
             ([r#"{"a":{"b":[1]}}"#, r#"{"a":{"b":[true]}}"#], "field .a.b[] is true or false here, and a number"),
             ([r#"{"a":"x"}"#, r#"{"a":["x"]}"#], "field .a is a list here, and text there"),
             (["{}", r#"{"level":"INFO","level":"debug"}"#], "field .level is twice in a line here"),
         ] {
             let found = check(&lines).unwrap_err();
-            assert!(found.contains(told), "{found}");
+            assert!(found.contains(message), "{found}");
         }
     }
 }

@@ -15,7 +15,7 @@ pub fn find_program(name: &str) -> Result<PathBuf> {
     } else {
         let current_exe = std::env::current_exe()?;
         // Cargo puts test executables in `deps`, below the directory of the programs.
-        current_exe.ancestors().skip(1).find(|dir| !dir.ends_with("deps")).context("no target folder")?.to_owned()
+        current_exe.ancestors().skip(1).find(|dir| !dir.ends_with("deps")).context("no target directory")?.to_owned()
     };
     let path = dir.join(name);
     ensure!(path.exists(), "{} is missing; build it: cargo build -p {name}", path.display());

@@ -31,7 +31,7 @@ pub async fn run_rolling_upgrade(
         let leader = cluster.wait_for_leader(&all).await?;
         let is_leader_next = leader_order == LeaderOrder::First && remaining.len() == all.len();
         let next = remaining.iter().copied().find(|index| (*index == leader) == is_leader_next);
-        let next = next.or_else(|| remaining.first().copied()).context("nobody is left")?;
+        let next = next.or_else(|| remaining.first().copied()).context("no node is left")?;
         remaining.retain(|index| *index != next);
         let node = cluster.node_mut(next)?;
         node.terminate().await?;

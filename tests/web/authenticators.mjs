@@ -2,7 +2,7 @@
 
 import { createHmac } from 'node:crypto';
 
-/** What an app with this key shows so many steps from now. */
+/** Returns the TOTP code for this key, the given number of time steps from now. */
 export function code(key, steps) {
   const bits = [...key.replaceAll(' ', '')].map((c) => 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(c).toString(2).padStart(5, '0'));
   const seed = Buffer.from(bits.join('').match(/.{8}/g).map((byte) => parseInt(byte, 2)));
@@ -12,7 +12,7 @@ export function code(key, steps) {
   return String((tag.readUInt32BE(tag[19] & 15) & 0x7fffffff) % 1e6).padStart(6, '0');
 }
 
-/** Gives a page a built-in authenticator that verifies its user. */
+/** Adds a platform authenticator with user verification to a page. */
 export async function virtualAuthenticator(page) {
   const devices = await page.context().newCDPSession(page);
   await devices.send('WebAuthn.enable');

@@ -1,12 +1,12 @@
-// A browser without JavaScript, for programs whose person has to sign in: cookies, redirects, forms. Each request is a
-// connection of its own, so that each meets another node.
+// A browser without JavaScript, for clients whose user must sign in: cookies, redirects, forms. Each request uses a new
+// connection, so that it reaches a different node.
 
 import { readFileSync } from 'node:fs';
 import https from 'node:https';
 
 const MAX_STEPS = 25;
 
-/** `fetch` that trusts one authority and keeps no connection. */
+/** A `fetch` that trusts one CA and does not reuse connections. */
 export function fetcher(authority) {
   const ca = readFileSync(authority);
   return (url, options = {}) =>
@@ -42,7 +42,7 @@ function attributes(tag) {
   return Object.fromEntries(found.map(([, name, a, b, c]) => [name.toLowerCase(), unescaped(a ?? b ?? c ?? '')]));
 }
 
-/** The first form of a page that posts, as {action, fields}. */
+/** Returns the page's first POST form as {action, fields}. */
 export function postingForm(page) {
   for (const [, tag, inner] of page.matchAll(/<form\b([^>]*)>(.*?)<\/form>/gis)) {
     const form = attributes(tag);
@@ -62,7 +62,7 @@ export function postingForm(page) {
   return null;
 }
 
-/** A browser; `go` signs in and approves whatever it meets until an address begins with `stop`, or no form is left. */
+/** A browser. `go` signs in and gives consent until a URL starts with `stop` or no form is left. */
 export class Browser {
   constructor(fetch) {
     this.fetch = fetch;

@@ -1,4 +1,4 @@
-// A person with Chromium and a certificate: refused while nobody has linked it, then linked, then signed in with.
+// Certificate sign-in in Chromium: the certificate is rejected while unlinked, then linked, then used to sign in.
 
 import { join } from 'node:path';
 

@@ -1,5 +1,5 @@
-// An API that checks tokens by the function `check` of docs/applications.md, which lies in a folder as `api.mjs`. The result is
-// whose each token is, null for those that are refused.
+// An API that validates tokens with the `check` function of docs/integrate/token-validation.md, saved as `api.mjs`. The result
+// is each token's subject, or null for a rejected token.
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

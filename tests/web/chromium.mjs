@@ -1,4 +1,4 @@
-// A person with Chromium: every page they meet is looked at with axe, at a desk's width and a phone's.
+// A user in Chromium. Every page is checked with axe at desktop and phone widths.
 
 import { readFileSync } from 'node:fs';
 import https from 'node:https';
@@ -8,10 +8,10 @@ import { text as bodyOf } from 'node:stream/consumers';
 import { asked, done, ensure, turn } from './conversation.mjs';
 import { clickAndLoad, closed, look as lookAt, onFirstScreen, person } from './looking.mjs';
 
-// ---- the application at which the person signs in -----------------------------------------------------------------------
+// ---- the client that the user signs in to ---------------------------------------------------------------------------
 
 const visits = [];
-/** Where the application sends people on to: another host, as those do that serve several. */
+/** The client redirects users on to another host, as clients that serve several hosts do. */
 const welcome = new URL('/welcome', asked.application.replace('127.0.0.1', 'localhost')).href;
 const application = https.createServer(
   { cert: readFileSync(join(asked.server, 'server.pem')), key: readFileSync(join(asked.server, 'server.key')) },
@@ -36,11 +36,11 @@ const authorize = (further = {}) => {
   return url.href;
 };
 
-// ---- the person ---------------------------------------------------------------------------------------------------------
+// ---- the user -------------------------------------------------------------------------------------------------------
 
 const page = await person();
 
-/** Looks at the page, and goes on at another node. */
+/** Checks the page, then switches to another node. */
 async function look(name) {
   await lookAt(page, name);
   await turn();
@@ -56,7 +56,7 @@ async function login(user, password) {
   await submitted(page.locator('form:has(input[name=password])'));
 }
 
-/** The application's last visit, once the browser is back there. */
+/** Returns the last request to the client, once the browser has returned there. */
 async function visited(count) {
   await page.waitForURL(welcome).catch(async () => ensure(false, `not sent back: ${await here()}`));
   ensure(visits.length === count, `${visits.length} visits, not ${count}`);
@@ -76,7 +76,7 @@ await look('login-after-link');
 await page.goto(asked.link);
 await look('link-used');
 
-// Wrong, then right.
+// A wrong password, then the correct one.
 await page.goto(authorize());
 ensure(at('/login'), `no login page: ${await here()}`);
 await look('login');
@@ -108,20 +108,20 @@ await turn();
 await page.goto(authorize({ prompt: 'none' }));
 ensure((await visited(4)).code, `without a page: ${JSON.stringify(visits)}`);
 
-// The answer is posted, by a page that goes on by itself.
+// The response is posted by a self-submitting page.
 const state = '"><script>alert(1)</script>';
 await page.goto(authorize({ response_mode: 'form_post', state }), { waitUntil: 'commit' });
 const posted = await visited(5);
 ensure(posted.method === 'POST' && posted.code && posted.state === state, `posted: ${JSON.stringify(posted)}`);
 
-// A request that may not be sent back.
+// A request whose error must not be redirected to the client.
 await page.goto(authorize({ redirect_uri: 'https://elsewhere.test/' }));
 ensure(new URL(page.url()).pathname === '/authorize', `an error page: ${await here()}`);
 await look('error');
-// Chromium notes the status of that page, of the used link and of the refused login.
+// Chromium logs the status of that page, of the used link and of the failed sign-in.
 const expected = (text) => /status of 4(00|01|03|10)/.test(text);
 
-// What one has, and the end.
+// The account page, then sign-out.
 await page.goto(new URL('/account', asked.issuer).href);
 await look('account');
 await page.goto(new URL('/logout', asked.issuer).href);
@@ -131,7 +131,7 @@ await look('signed-out');
 await page.goto(authorize({ prompt: 'none' }));
 ensure((await visited(6)).error === 'login_required', `after logout: ${JSON.stringify(visits)}`);
 
-// Somebody whose password an administrator chose.
+// A user whose password was set by an administrator.
 await page.goto(authorize());
 await login(asked.newcomer, asked.temporary);
 ensure(at('/login/password'), `no page for another password: ${await here()}`);

@@ -1,4 +1,4 @@
-// An administrator with a keyboard alone does what INDIGO IAM's dashboard is used for. The gate takes the first tasks; all of them
+// An administrator performs the tasks of INDIGO IAM's dashboard using only the keyboard. The gate runs the first tasks; all of them
 // run with WOAD_FULL=1.
 
 import { asked, done, ensure, turn } from './conversation.mjs';
@@ -8,19 +8,19 @@ import { closed, look as lookAt, person } from './looking.mjs';
 const page = await person();
 const { choose, enter, follow, here, menu, press, push, says, tick, type, unfold } = keyboard(page);
 
-/** Looks at the page, and goes on at another node. */
+/** Checks the page, then switches to another node. */
 async function look(name) {
   await lookAt(page, name);
   await turn();
 }
 
-/** Presses a button, and the one of the same name below the question that follows. */
+/** Presses a button, then the button of the same name on the confirmation page. */
 async function confirm(name, sure = name) {
   await push(name);
   await push(sure);
 }
 
-/** Opens a person's page by the search in every page's head. */
+/** Opens a user's page through the search field in the header. */
 async function open(name) {
   await type('Find people', name.split(' ')[0]);
   await enter();
@@ -34,7 +34,7 @@ async function signIn() {
   await enter();
   ensure(new URL(page.url()).pathname === '/home', `not signed in: ${await here()}`);
 
-  // Past the menu with two keys.
+  // Skip the menu with two keys.
   await press('Tab');
   await press('Enter');
   await press('Tab');
@@ -52,7 +52,7 @@ async function addPerson() {
   await look('person');
 }
 
-/** The list follows while somebody types, a line says what is left, and the focus stays. */
+/** The list updates during typing, a status line reports the results, and the focus does not move. */
 async function findPerson() {
   await menu('People');
   await type('Name, user name', 'vog');
@@ -63,7 +63,7 @@ async function findPerson() {
   await turn();
 }
 
-/** The leader is killed as soon as there is the group. */
+/** The leader is killed as soon as the group exists. */
 async function makeGroup() {
   await menu('Groups');
   await follow('New group');
@@ -120,7 +120,7 @@ async function changeAccount() {
   await says('Zoe Vogt has left the group.');
 }
 
-/** Adds something on a person's page, and takes it away again. */
+/** Adds an item on a user's page, then removes it. */
 async function addAndRemove(button, fields, submit, remove, sure) {
   await unfold('Add something');
   await push(button);
@@ -171,7 +171,7 @@ async function manageGroup() {
   await says('is deleted.');
 }
 
-/** Two people want an account, and two a group: one of each gets it. */
+/** Two registration requests and two group requests: one of each is approved. */
 async function decide() {
   await menu('Requests');
   await tick(/^Choose Noa Lind/);
@@ -225,7 +225,7 @@ async function manageApplication() {
   await says('Beam log can be used again.');
 }
 
-/** What one person allowed an application, all that an application has, and an application itself. */
+/** One user's consent to a client, all of a client's access, and the client itself. */
 async function endAccess() {
   await open('Test Person mira');
   await confirm('Withdraw access of Data portal', 'Withdraw');

@@ -1,5 +1,5 @@
-// The script's side of a conversation with the test that runs it: one line of JSON comes in, "turn" asks for another node,
-// and a line of JSON after "done" goes out.
+// The script's side of the protocol with the test that runs it: it reads one line of JSON, writes "turn" to switch nodes,
+// and writes "done" followed by a line of JSON.
 
 import { createInterface } from 'node:readline';
 
@@ -7,21 +7,21 @@ const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 const say = (line) => process.stdout.write(`${line}\n`);
 const hear = async () => (await lines.next()).value;
 
-/** What the test asks for. */
+/** The test's input. */
 export const asked = JSON.parse(await hear());
 
-/** Ends all connections to the nodes; the next ones go to other nodes. */
+/** Closes all connections to the nodes, so that new ones reach other nodes. */
 export async function turn() {
   say('turn');
   await hear();
 }
 
-/** Tells the result and ends. */
+/** Reports the result and exits. */
 export function done(result) {
   process.stdout.write(`done\n${JSON.stringify(result)}\n`, () => process.exit(0));
 }
 
-/** Stops the script where something is not as it must be. */
+/** Stops the script if a condition does not hold. */
 export function ensure(condition, what) {
   if (!condition) throw new Error(what);
 }

@@ -1,5 +1,5 @@
-// An application as somebody begins to write it, with npm's openid-client: all it knows of its provider comes from the variables
-// that `woad dev` writes. A person signs in to it with Chromium.
+// A minimal client on npm's openid-client, configured only by the environment variables
+// that `woad dev` writes. A user signs in to it with Chromium.
 
 import http from 'node:http';
 

@@ -1,4 +1,4 @@
-// Somebody adds an app and a passkey, signs in with each at other nodes, loses both, and comes back by a recovery code.
+// A user adds an authenticator app and a passkey, signs in with each on other nodes, loses both, and uses a recovery code.
 // The passkey is Chromium's virtual authenticator.
 
 import { code, virtualAuthenticator } from './authenticators.mjs';
@@ -10,7 +10,7 @@ const page = await person();
 const keys = keyboard(page);
 const { devices, authenticatorId } = await virtualAuthenticator(page);
 
-/** Looks at the page, and goes on at another node. */
+/** Checks the page, then switches to another node. */
 async function look(name) {
   await lookAt(page, name);
   await turn();
@@ -62,7 +62,7 @@ await look('passkey');
 await keys.push('Use a passkey');
 await isIn();
 
-// A device that does not know its person gives nothing.
+// An authenticator that cannot verify its user returns no credential.
 await devices.send('WebAuthn.setUserVerified', { authenticatorId, isUserVerified: false });
 await anew();
 await keys.follow('Sign in with a passkey');

@@ -1,4 +1,4 @@
-// Every page that people can meet, in every state that one node can bring about: looked at one after the other.
+// Checks every page that users can see, in every state that a single node can produce.
 
 import { join } from 'node:path';
 
@@ -15,7 +15,7 @@ const authorize = (client, further = {}) => {
 };
 const pressed = (page, selector) => clickAndLoad(page.locator(selector).first());
 const focused = (page) => page.evaluate('document.activeElement.id');
-/** Lets a form be sent that the browser would hold back. */
+/** Allows submitting a form that the browser's validation would block. */
 const unchecked = (page) => page.evaluate('for (const form of document.forms) form.noValidate = true');
 
 async function signIn(page, password, user = asked.user) {
@@ -24,7 +24,7 @@ async function signIn(page, password, user = asked.user) {
   await pressed(page, 'main form button[type=submit]');
 }
 
-// ---- before anybody is signed in ----------------------------------------------------------------------------------------
+// ---- before sign-in -------------------------------------------------------------------------------------------------
 
 const guest = await person();
 await guest.goto(at('/login'));
@@ -88,7 +88,7 @@ await newcomer.fill('#again', asked.password);
 await pressed(newcomer, 'main form button[type=submit]');
 await look(newcomer, 'choose-password-refused');
 
-// ---- somebody with everything -------------------------------------------------------------------------------------------
+// ---- a user with every feature --------------------------------------------------------------------------------------
 
 const alice = await person();
 await alice.goto(at('/login'));
@@ -145,7 +145,7 @@ await look(alice, 'logout');
 await pressed(alice, 'main form button[type=submit]');
 await look(alice, 'signed-out');
 
-// ---- the console: all pages to which a link leads -----------------------------------------------------------------------
+// ---- the console: all linked pages ----------------------------------------------------------------------------------
 
 const rut = await person();
 await rut.goto(at('/login'));
@@ -158,7 +158,7 @@ await rut.goto(at(`/try?client=${asked.reader.id}`));
 await look(rut, 'console-try');
 await pressed(rut, 'main details.more > summary');
 await look(rut, 'console-try-tokens');
-// Questions, and what is said after a step.
+// Confirmation pages, and the messages shown after an action.
 for (const [name, page, button] of [
   ['suspend', 'people-one', 'Suspend'],
   ['erase', 'people-one', 'Erase all data'],

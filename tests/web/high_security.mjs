@@ -1,5 +1,5 @@
-// An application on npm's openid-client as the FAPI 2.0 security profile wants it: it proves itself with a key, signs and pushes
-// its request, has the answer posted, and holds tokens that are bound to a key.
+// A FAPI 2.0 client on npm's openid-client: it authenticates with a key, signs and pushes
+// its request, receives the response by form post, and holds sender-constrained tokens.
 
 import { createPrivateKey } from 'node:crypto';
 
@@ -19,7 +19,7 @@ const options = { DPoP: client.getDPoPHandle(config, await client.randomDPoPKeyP
 const thief = { DPoP: client.getDPoPHandle(config, await client.randomDPoPKeyPair('ES256')) };
 
 const verifier = client.randomPKCECodeVerifier();
-// It comes back whole, as text, although it stands in a page.
+// The value is returned intact, as text, although it is embedded in a page.
 const state = `"><script>alert('${client.randomState()}')</script>`;
 const nonce = client.randomNonce().padEnd(64, 'n');
 const signed = await client.buildAuthorizationUrlWithJAR(

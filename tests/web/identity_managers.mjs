@@ -1,4 +1,4 @@
-// An administrator connects a directory and a provider. Then somebody of each, and of Active Directory, signs in to an application.
+// An administrator connects an LDAP directory and a provider. A user of each, and one of Active Directory, then signs in to a client.
 
 import { asked, done, ensure, turn } from './conversation.mjs';
 import { closed, look as lookAt, person } from './looking.mjs';
@@ -17,7 +17,7 @@ async function fill(values) {
   for (const [name, value] of Object.entries(values)) await field(name).fill(value);
 }
 
-/** Looks at the page, and goes on at another node. */
+/** Checks the page, then switches to another node. */
 async function look(name) {
   await lookAt(page, name);
   await turn();
@@ -65,7 +65,7 @@ await look('list');
 const codes = {};
 const consent = () => main.locator('form button[type=submit]').first().click();
 
-/** Goes to the application in a fresh browser, signs in, and keeps the code. */
+/** Opens the client in a fresh browser, signs in, and keeps the code. */
 async function visit(name, prove) {
   await page.context().clearCookies();
   await page.goto(at(asked.authorize));

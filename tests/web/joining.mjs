@@ -1,5 +1,5 @@
-// People who join an organisation, with Chromium: somebody applies; a manager approves; the new member chooses a password,
-// signs the rules, and goes to work. One act for each run, between which the test reads their mails.
+// Registration in Chromium: a user applies, a manager approves, and the new member sets a password, signs the AUP and
+// signs in to a client. Each run performs one step; the test reads the emails between runs.
 
 import { asked, done, ensure, turn } from './conversation.mjs';
 import { clickAndLoad, closed, look as lookAt, person } from './looking.mjs';
@@ -8,7 +8,7 @@ const page = await person();
 const at = (path) => new URL(path, asked.issuer).href;
 const here = async () => `${page.url()}: ${(await page.locator('body').innerText()).slice(0, 400)}`;
 
-/** Looks at the page, and goes on at another node. */
+/** Checks the page, then switches to another node. */
 async function look(name) {
   await lookAt(page, name);
   await turn();
@@ -20,7 +20,7 @@ async function login(user, password) {
   await clickAndLoad(page.locator('form:has(input[name=password]) button:not([name=abort])').first());
 }
 
-/** Signs the rules, to which a sign-in leads. */
+/** Signs the AUP, which is shown after sign-in. */
 async function sign(name) {
   ensure(page.url().includes('/login/rules'), `not led to the rules: ${await here()}`);
   await look(name);
@@ -38,7 +38,7 @@ const acts = {
     await page.fill('input[name=username]', 'mira');
     await page.selectOption('select[name=group]', { label: 'reactor' });
     await page.fill('textarea[name=notes]', 'I measure neutrons with Ben.');
-    // Whoever sends a form within three seconds is taken for a program, and asked to send it once more.
+    // A form submitted within three seconds is treated as coming from a bot and must be submitted again.
     await page.waitForTimeout(3_200);
     await clickAndLoad(page.locator('form:has(input[name=email]) button').first());
     ensure(page.url().includes('done=sent'), `not sent: ${await here()}`);
@@ -46,7 +46,7 @@ const acts = {
   },
 
   async approve() {
-    // Opening the link, as mail filters do, changes nothing.
+    // Opening the link, as email filters do, changes nothing.
     for (let times = 0; times < 3; times += 1) await page.goto(at(asked.confirm));
     await look('register-confirm');
     await clickAndLoad(page.locator('form[method=post]:has(input[name=csrf]) .actions button').first());
@@ -74,7 +74,7 @@ const acts = {
     await login('mira', asked.password);
     if (page.url().includes('/login/rules')) await sign('rules-member');
     await look('consent');
-    // Nobody serves the application: all that counts is where the browser is sent.
+    // The client is not running: only the redirect target matters.
     const back = page.waitForRequest((request) => request.url().startsWith(asked.redirect_uri));
     await page.locator('form:has([name=abort]) button:not([name=abort])').first().click();
     return { code: new URL((await back).url()).searchParams.get('code') };

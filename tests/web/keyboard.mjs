@@ -1,22 +1,22 @@
-// Chromium without a mouse: Tab, Enter, Space, and typing. Every button, link and field is looked for by the name that a screen
-// reader says.
+// Chromium without a mouse: Tab, Enter, Space and typing. Every button, link and field is located by its accessible
+// name.
 
 import { ensure } from './conversation.mjs';
 
-/** More than the longest page has places for the focus. */
+/** More than the number of tab stops on the longest page. */
 const PLACES = 150;
 
-/** What somebody with a keyboard alone does with a page. */
+/** The actions of a keyboard-only user on a page. */
 export function keyboard(page) {
   const main = page.locator('main');
   const here = async () => `${page.url()}: ${(await main.innerText()).slice(0, 600)}`;
   const press = (key) => page.keyboard.press(key);
   const named = (role) => (name) => main.getByRole(role, { name, exact: true }).first();
 
-  /** Presses Tab until this has the focus, and can be seen to have it. */
+  /** Presses Tab until this element is visibly focused. */
   async function goTo(locator) {
     const wanted = await locator.elementHandle().catch(async () => ensure(false, `no ${locator} at ${await here()}`));
-    // How often Tab has to be pressed at least, so that the browser is not asked after each time. Radio buttons share one place.
+    // The minimum number of Tab presses, to avoid querying the browser after each one. Radio buttons share one tab stop.
     const ahead = () =>
       wanted.evaluate((element) => {
         if (element === document.activeElement) return getComputedStyle(element).outlineStyle;
@@ -34,13 +34,13 @@ export function keyboard(page) {
     if (far === 'none') ensure(false, `nobody sees that the focus is on ${locator} at ${await here()}`);
   }
 
-  /** Presses a button or follows a link, and waits for the page to which it leads. */
+  /** Presses a button or follows a link, and waits for the next page. */
   async function enter(locator) {
     if (locator) await goTo(locator);
     await Promise.all([page.waitForEvent('load'), press('Enter')]);
   }
 
-  /** Ticks a box, or opens what is folded. */
+  /** Ticks a checkbox or expands a collapsed section. */
   async function space(locator) {
     await goTo(locator);
     await press('Space');
@@ -55,7 +55,7 @@ export function keyboard(page) {
     menu: (name) => enter(page.locator('#menu').getByRole('link', { name, exact: true })),
     tick: (name) => space(named('checkbox')(name)),
     unfold: (words) => space(main.locator('summary', { hasText: words }).last()),
-    /** Replaces what a field holds. `label`: how its name begins. */
+    /** Replaces a field's value. `label` is the start of its name. */
     async type(label, text) {
       await goTo(page.getByLabel(new RegExp(`^${label}`)).and(page.locator('input, textarea')).first());
       await press('Control+A');

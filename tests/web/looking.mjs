@@ -1,4 +1,4 @@
-// A person's Chromium, and a look at the page it shows: screenshots and axe at a desk's width, at a phone's, and in the dark.
+// A user's Chromium and its page checks: screenshots and axe at desktop width, at phone width and in dark mode.
 
 import { join } from 'node:path';
 
@@ -19,7 +19,7 @@ const ARGUMENTS = [
   '--disable-background-networking',
   '--disable-component-update',
   '--disable-sync',
-  // Nothing leaves this machine. The one application that is only named in a script leads back to the provider.
+  // No request leaves this machine. The one client that exists only as a name in a script resolves to the provider.
   `--host-resolver-rules=MAP portal.example ${new URL(asked.issuer).host.replace('localhost', '127.0.0.1')}, MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE *.localhost, EXCLUDE 127.0.0.1`,
 ];
 
@@ -28,7 +28,7 @@ const complaints = [];
 const flaws = [];
 const screenshots = [];
 
-/** A browser window of somebody new, without cookies. */
+/** Opens a new browser window without cookies. */
 export async function person(options = {}) {
   const context = await chromium.newContext({ ignoreHTTPSErrors: true, viewport: SIZES.desk, locale: 'en-GB', ...options });
   const page = await context.newPage();
@@ -43,17 +43,17 @@ export async function clickAndLoad(locator) {
   await locator.page().waitForLoadState('load');
 }
 
-/** What axe finds wrong, as text. No page has frames of another origin, for which it would open a second page each time. */
+/** Returns axe's violations as text. No page has cross-origin frames, for which axe would open a second page each time. */
 async function faults(page) {
   const { violations } = await new AxeBuilder({ page }).setLegacyMode().withTags(RULES).analyze();
   return violations.map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html).join(' ')}`).join('; ');
 }
 
-/** In the gate a page is pictured and judged at one of these, in turn: the two have both layouts and all colours. */
+/** In the gate, pages alternate between these two modes, which together cover both layouts and all colours. */
 const IN_TURN = ['desk', 'dark'];
 let looks = 0;
 
-/** Looks at a page at each size. What is wrong with it is told by `closed`, so that one run finds the flaws of all pages. */
+/** Checks a page at each size. `closed` reports the violations, so that one run finds the problems of all pages. */
 export async function look(page, name) {
   await page.waitForLoadState('load');
   const judged = process.env.WOAD_FULL === '1' ? Object.keys(SIZES) : [IN_TURN[looks++ % IN_TURN.length]];
@@ -75,7 +75,7 @@ export async function look(page, name) {
   if ((await page.locator('h1').count()) !== 1) flaws.push(`${name} has not one heading`);
 }
 
-/** Whether an element is on the first screen of a phone, of which the browser's own bars take a part. */
+/** Whether an element is visible without scrolling on a phone, allowing for the browser's toolbars. */
 export async function onFirstScreen(page, selector) {
   const viewport = { width: 360, height: 640 };
   await page.setViewportSize(viewport);
@@ -84,7 +84,7 @@ export async function onFirstScreen(page, selector) {
   return y + height <= viewport.height;
 }
 
-/** Ends the browser; the paths of all screenshots. Chromium may have complained of nothing but what `expected` knows. */
+/** Closes the browser and returns the screenshot paths. Fails if Chromium logged an error that is not in `expected`. */
 export async function closed(expected) {
   ensure(flaws.length === 0, flaws.join('\n'));
   const unexpected = complaints.filter((text) => !expected(text));

@@ -11,7 +11,7 @@ const browser = new Browser(fetch);
 const config = await client.discovery(new URL(asked.issuer), asked.client_id, undefined, client.ClientSecretBasic(asked.client_secret), {
   [client.customFetch]: fetch,
 });
-// Signatures of ID tokens are verified too, not only taken on TLS's word.
+// Verify ID token signatures too, instead of relying on TLS.
 client.enableNonRepudiationChecks(config);
 
 const verifier = client.randomPKCECodeVerifier();
@@ -37,7 +37,7 @@ ensure(refreshed.access_token !== tokens.access_token, 'refresh gave the same ac
 const again = await client.fetchUserInfo(config, refreshed.access_token, sub);
 ensure(again.sub === sub, 'another person after refresh');
 
-// The person is still signed in: no page stands in the way of a second visit.
+// The user is still signed in, so a second visit shows no page.
 const silent = await browser.go(client.buildAuthorizationUrl(config, { ...parameters, prompt: 'none' }), { stop: asked.redirect_uri });
 const second = await client.authorizationCodeGrant(config, new URL(silent.url), checks);
 ensure(second.claims().sub === sub, 'another person at the second visit');

@@ -1,4 +1,4 @@
-// The same on openid-client 5, on which next-auth 4 and others rest: whoever registers nothing else expects RS256.
+// The same on openid-client 5, which next-auth 4 and others use. It expects RS256 unless another algorithm is registered.
 
 import { readFileSync } from 'node:fs';
 import https from 'node:https';

@@ -1,4 +1,4 @@
-// Packages are installed outside the checkout: the folder is named by the environment.
+// Packages are installed outside the checkout, in a directory specified by an environment variable.
 
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// An administrator connects an institute. Then people of it, and of one in a federation, sign in, and out at either side.
+// An administrator connects a SAML identity provider. Its users, and those of a federated one, sign in and sign out on either side.
 
 import { writeFileSync } from 'node:fs';
 
@@ -12,7 +12,7 @@ const ours = (path) => page.waitForURL((url) => url.origin === asked.issuer && p
 const says = async (words) => ensure((await main.innerText()).includes(words), `not “${words}” at ${page.url()}: ${await main.innerText()}`);
 const press = (role, name) => page.getByRole(role, { name, exact: true }).first().click();
 
-/** Looks at the page the first time, and goes on at another node. */
+/** Checks the page on its first visit, then switches to another node. */
 async function look(name) {
   if (asked.is_first) await lookAt(page, name);
   await turn();
@@ -86,7 +86,7 @@ for (const [name, institute] of Object.entries(institutes)) {
   codes[name] = new URL(page.url()).searchParams.get('code');
   if (!asked.is_first) continue;
 
-  // After signing out here, the institute asks for the password again.
+  // After signing out here, the identity provider asks for the password again.
   await page.goto(at('/account'));
   await press('button', 'Sign out');
   await page.waitForURL(at('/login?done=logout'));
@@ -100,5 +100,5 @@ for (const [name, institute] of Object.entries(institutes)) {
 
 await page.goto(at('/saml/SSO'));
 await look('refused');
-// What the providers' own pages lack is not ours to judge.
+// Ignore problems on the identity providers' own pages.
 done({ codes, screenshots: await closed((text) => /status of 40[034]/.test(text) || !text.includes(asked.issuer)) });

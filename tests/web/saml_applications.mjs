@@ -1,4 +1,4 @@
-// An administrator adds an application by its SAML metadata, signs in to it and to another, and out at each of the three places.
+// An administrator adds a client from its SAML metadata, signs in to it and to another, and signs out at each of the three sites.
 
 import { asked, done, ensure, turn } from './conversation.mjs';
 import { closed, look, person } from './looking.mjs';
@@ -68,7 +68,7 @@ for (const [place, end] of Object.entries(places)) {
   if (place === at('/account')) await press('Sign out');
   await page.waitForURL(end);
   for (const url of [at('/account'), inside(mellon), inside(shibboleth)]) {
-    // By SOAP they are told a moment later.
+    // SOAP logout notifications arrive slightly later.
     const until = Date.now() + (asked.by_soap && url !== at('/account') ? 30_000 : 0);
     while (await opens(url)) {
       ensure(Date.now() < until, `${url} still opens after ${place}`);
@@ -76,5 +76,5 @@ for (const [place, end] of Object.entries(places)) {
     }
   }
 }
-// What the applications' own pages lack is not ours to judge.
+// Ignore problems on the clients' own pages.
 done({ wiki, screenshots: await closed((text) => /status of 40[04]/.test(text) || !text.includes(asked.issuer)) });

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use raft_store_core::cluster::ClusterControl;
-use raft_store_core::{Freshness, Read as _, Store, StoreError, StoreRequest as Ask, StoreResponse, TxDecision};
+use raft_store_core::{Freshness, Read as _, Store, StoreError, StoreRequest, StoreResponse, TxDecision};
 use tonic::{Request, Response, Status};
 
 use crate::pairs::{Pair, Pairs};
@@ -42,7 +42,7 @@ impl kv_server::Kv for KvService {
         let PutRequest { key, value } = request.into_inner();
         let result = self
             .store
-            .transact(&Ask::new("put"), |tx| {
+            .transact(&StoreRequest::new("put"), |tx| {
                 // Cannot fail with `Taken`: the table has no unique index.
                 let _free = tx.put::<Pairs>(key.clone(), Pair { value: value.clone() })?;
                 Ok(TxDecision::Commit(()))
@@ -55,7 +55,7 @@ impl kv_server::Kv for KvService {
     async fn range(&self, request: Request<RangeRequest>) -> Result<Response<RangeResponse>, Status> {
         let RangeRequest { key, serializable } = request.into_inner();
         let freshness = if serializable { Freshness::Local } else { Freshness::Linearizable };
-        let result = self.store.view(&Ask::new("range"), freshness, |view| view.get::<Pairs>(&key)).await;
+        let result = self.store.view(&StoreRequest::new("range"), freshness, |view| view.get::<Pairs>(&key)).await;
         let result = result.map_err(|error| to_status(&error))?;
         let header = Some(Self::header(&result));
         let kvs: Vec<KeyValue> = result

@@ -13,6 +13,9 @@ use super::runner::{BackupWorker, BoxError};
 use super::status::wall_ms;
 use super::target;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::backup::ship";
+
 /// The maximum plaintext size of a log segment.
 const MAX_SEGMENT_BYTES: usize = 16 * 1024 * 1024;
 
@@ -38,7 +41,7 @@ impl BackupWorker {
                 status.complete_ms = Some(started_ms);
             }),
             Err(error) => {
-                tracing::warn!(%error, place = self.schedule.to, "saving the log failed and will be retried");
+                tracing::warn!(target: LOG_TARGET, %error, place = self.schedule.to, "saving the log failed and will be retried");
                 self.board.update(|status| status.log_fault = error.to_string());
                 return false;
             }

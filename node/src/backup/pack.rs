@@ -14,6 +14,9 @@ use woad_backup::stream::BackupFrame;
 use woad_backup::{AgeRecipient, BackupKeyRing, BackupMetadata, BackupPacker, PackError};
 use woad_http::services::{RandomError, RandomSource as _, SystemRandom};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::backup::copy";
+
 /// The number of packed objects queued for the consumer. These and the object being packed make up a backup's memory
 /// use.
 const MAX_QUEUED_OBJECTS: usize = 1;
@@ -149,13 +152,13 @@ pub(super) fn start(state: StateCopy, keys: BackupKeyRing, recipients: Vec<AgeRe
         lower_thread_priority();
         let emit = |frame| sender.blocking_send(Ok(frame)).map_err(|_| CopyError::ReceiverDropped);
         if let Err(error) = pack_state(state, &keys, &recipients, emit) {
-            tracing::warn!(%error, "the backup did not complete");
+            tracing::warn!(target: LOG_TARGET, %error, "the backup did not complete");
             // Sending fails when the consumer is gone.
             let _ = sender.blocking_send(Err(error));
         }
     };
     if let Err(error) = thread::Builder::new().name("backup".to_owned()).spawn(work) {
-        tracing::error!(%error, "cannot spawn the backup thread");
+        tracing::error!(target: LOG_TARGET, %error, "cannot spawn the backup thread");
     }
     receiver
 }

@@ -32,26 +32,21 @@ pub(super) fn initial_status(previous: Option<BackupStatus>, node: u64, place: &
 /// Returns the problems that need an operator's attention.
 pub(super) fn findings(status: &BackupStatus) -> Vec<HealthFinding> {
     let seconds = status.failing_since_ms.map(|since| wall_ms().saturating_sub(since) / 1000);
-    let finding = |code, what, remedy: &str| HealthFinding {
-        code,
-        node: None,
-        message: what,
-        remedy: remedy.to_owned(),
-        seconds,
-    };
+    let finding =
+        |code, message, remedy: &str| HealthFinding { code, node: None, message, remedy: remedy.to_owned(), seconds };
     let place = &status.place;
     let backup = (!status.backup_fault.is_empty()).then(|| {
         finding(
             "backup-failing",
             format!("full backups are failing: {}", status.backup_fault),
-            "the backup is retried automatically; see \"A backup fails\" in docs/runbook.md",
+            "the backup is retried automatically; see \"A backup fails\" in docs/operate/runbook.md",
         )
     });
     let log = (!status.log_fault.is_empty()).then(|| {
         finding(
             "log-not-saved",
             format!("the log cannot be saved to {place}: {}", status.log_fault),
-            "new writes would be lost if all nodes were lost; see \"A backup fails\" in docs/runbook.md",
+            "new writes would be lost if all nodes were lost; see \"A backup fails\" in docs/operate/runbook.md",
         )
     });
     let drill = (!status.drill_fault.is_empty()).then(|| HealthFinding {
@@ -60,7 +55,7 @@ pub(super) fn findings(status: &BackupStatus) -> Vec<HealthFinding> {
         ..finding(
             "backup-not-proven",
             format!("the newest backup may not be restorable: {}", status.drill_fault),
-            "the restore drill is retried automatically; see \"A restore drill fails\" in docs/runbook.md",
+            "the restore drill is retried automatically; see \"A restore drill fails\" in docs/operate/runbook.md",
         )
     });
     backup.into_iter().chain(log).chain(drill).collect()

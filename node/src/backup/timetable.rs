@@ -80,9 +80,9 @@ impl<B: Clone> BackupTimetable<B> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use raft_store_core::DAY;
 
-    const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+    use super::*;
 
     /// Follows a timetable for one day, with each step taking one second. `outcome` decides how each step ends. Returns
     /// the times of the backups, in seconds, and the number of verifications.

@@ -57,7 +57,7 @@ pub struct Config {
     /// this node contact a server in your internal network.
     pub outgoing: OutgoingConfig,
     /// The SMTP server through which Woad sends email. Configure the same server on every node, because the leader
-    /// sends the emails. Without a server, emails stay queued and can be read with `woadctl mail show`.
+    /// sends the emails. Without a server, emails stay queued and can be read with `woadctl email show`.
     pub mail: EmailConfig,
     /// The listeners at which grid clients obtain attribute certificates.
     pub voms: VomsConfig,

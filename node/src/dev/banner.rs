@@ -44,7 +44,7 @@ pub(super) fn print(
     let paths: Vec<String> = seed::REDIRECT_PATHS.chunks(PATHS_PER_LINE).map(|some| some.join("  ")).collect();
     let text = format!(
         "\
-Woad for development, ready in {took:.1} s. It answers on this machine alone, over plain HTTP: never use it as a server.
+Woad for development, ready in {took:.1} s. It listens only on this machine, over plain HTTP: not for production.
 
   issuer         {issuer}
   client id      {CLIENT_ID}
@@ -52,17 +52,17 @@ Woad for development, ready in {took:.1} s. It answers on this machine alone, ov
   sign in as     {users}
   password       {password}
 
-The application may have people sent back to http://localhost or http://127.0.0.1, any port, at
+Allowed redirect URIs: http://localhost or http://127.0.0.1, on any port, with these paths:
   {paths}
-and to what --redirect-uri names.
+Add others with --redirect-uri.
 
-The same as variables (for docker run --env-file: {plain}), and a first token:
+Load these values as environment variables (for docker run --env-file: {plain}) and request a token:
   . {env_file}
   curl -s -u \"$OIDC_CLIENT_ID:$OIDC_CLIENT_SECRET\" -d grant_type=client_credentials \"$OIDC_ISSUER/token\"
 
-More people and clients: woadctl --socket {socket} user list {realm}
+Manage users and clients: woadctl --socket {socket} user list {realm}
 
-When a request is refused, this terminal says why.
+Rejected requests are logged here with the reason.
 {exit_hint}
 
 ",

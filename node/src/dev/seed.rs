@@ -85,10 +85,10 @@ fn build_email(user: &str) -> Email {
 
 fn build_user_patch(user: &str) -> UserPatch {
     let mut chars = user.chars();
-    let given = chars.next().into_iter().flat_map(char::to_uppercase).chain(chars).collect();
+    let given_name = chars.next().into_iter().flat_map(char::to_uppercase).chain(chars).collect();
     UserPatch {
         user_name: Some(user.to_owned()),
-        name: Some(NameParts { given, family: "Example".to_owned(), ..NameParts::default() }),
+        name: Some(NameParts { given: given_name, family: "Example".to_owned(), ..NameParts::default() }),
         emails: Some(vec![build_email(user)]),
         ..UserPatch::default()
     }

@@ -7,6 +7,9 @@ use woad_authorization::review;
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::reviews";
+
 /// The job that advances access reviews.
 #[derive(Default)]
 pub(super) struct AccessReviewJob;
@@ -17,7 +20,7 @@ impl Job for AccessReviewJob {
 
     async fn run_round(&mut self, ctx: &JobContext) {
         if let Err(error) = advance_due_reviews(ctx).await {
-            tracing::warn!(%error, "failed to advance an access review; will retry");
+            tracing::warn!(target: LOG_TARGET, %error, "failed to advance an access review; will retry");
             ctx.record_failure();
         }
     }

@@ -11,6 +11,9 @@ use woad_identity::realm::{self, Realms};
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::lifecycles";
+
 /// The minimum delay between the end of one run and the start of the next, by the wall clock.
 const MIN_RUN_INTERVAL: Duration = Duration::from_secs(60);
 /// The delay is also at least this multiple of the run's scan time, because stages last for days and the node has other
@@ -72,7 +75,7 @@ impl Job for LifecycleJob {
                 }
                 Err(LifecycleRunError::Cancelled) => return,
                 Err(error) => {
-                    tracing::warn!(%error, realm = %realm.key, "failed to process all account expiries; will retry");
+                    tracing::warn!(target: LOG_TARGET, %error, realm = %realm.key, "failed to process all account expiries; will retry");
                     ctx.record_failure();
                 }
             }
@@ -185,8 +188,8 @@ async fn apply_step(ctx: &JobContext, realm: &StoredRecord<Realms>, due: &DueAct
 
 #[cfg(test)]
 mod tests {
-    use raft_store_core::Timestamp;
     use raft_store_core::memory::MemoryStore;
+    use raft_store_core::{DAY_MS, Timestamp};
     use woad_identity::outbox::{LimitChange, MessageKind, MessageState, Priority, Queue};
     use woad_identity::realm::Realm;
     use woad_identity::user::{Email, User, Users};
@@ -194,7 +197,6 @@ mod tests {
 
     use super::*;
 
-    const DAY_MS: u64 = 86_400_000;
     const NOW: Timestamp = Timestamp(1_800_000_000_000);
 
     /// Creates a realm with a grace period of one week and the given number of users, some of whom have just expired.
@@ -226,7 +228,7 @@ mod tests {
     fn count_active_users(memory: &MemoryStore) -> usize {
         let realm = RealmId::parse("vo").unwrap();
         let all = memory.with_view(|view| view.scan::<Users>(&realm, None, 9_999)).unwrap();
-        all.iter().filter(|one| one.row.status().unwrap() == user::UserStatus::Active).count()
+        all.iter().filter(|record| record.row.status().unwrap() == user::UserStatus::Active).count()
     }
 
     async fn run_now(memory: &std::sync::Arc<MemoryStore>) -> i64 {
@@ -249,8 +251,8 @@ mod tests {
         let realm = RealmId::parse("vo").unwrap();
         let caller = Caller::system();
         let all = memory.with_view(|view| lifecycle::list(view, &realm, None, 9_999, &caller)).unwrap();
-        assert!(all.len() == 300 && all.iter().all(|one| one.awaits_approval));
-        let ends: Vec<_> = all.into_iter().map(|one| (one.subject, one.stage)).collect();
+        assert!(all.len() == 300 && all.iter().all(|record| record.awaits_approval));
+        let ends: Vec<_> = all.into_iter().map(|record| (record.subject, record.stage)).collect();
         assert_eq!(memory.run(|tx| lifecycle::approve(tx, &realm, &ends, &caller)).unwrap(), 300);
         assert_eq!((run_now(&memory).await, count_active_users(&memory)), (0, 700));
     }
@@ -294,6 +296,6 @@ mod tests {
         let emails = memory
             .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 9, &Caller::system()))
             .unwrap();
-        assert!(emails.is_empty(), "nobody here has an address");
+        assert!(emails.is_empty(), "no user has an email address");
     }
 }

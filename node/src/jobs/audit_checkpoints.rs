@@ -8,6 +8,9 @@ use woad_identity::realm;
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::checkpoints";
+
 /// The maximum number of steps for one chain before the next chain's turn.
 const MAX_STEPS_PER_TURN: usize = 16;
 
@@ -31,7 +34,7 @@ impl Job for AuditCheckpointJob {
                     Ok(true) => ctx.record_success(),
                     Ok(false) => break,
                     Err(error) => {
-                        tracing::warn!(%error, chain = chain.name(), "failed to sign an audit chain; will retry");
+                        tracing::warn!(target: LOG_TARGET, %error, chain = chain.name(), "failed to sign an audit chain; will retry");
                         return ctx.record_failure();
                     }
                 }
@@ -61,7 +64,7 @@ async fn run_step(ctx: &JobContext, chain: &AuditChain) -> Result<bool, StoreErr
             None => PreparedCheckpoint::KeyMissing,
             Some(Ok(jws)) => PreparedCheckpoint::Signed(due, jws),
             Some(Err(error)) => {
-                tracing::error!(%error, "a checkpoint could not be signed");
+                tracing::error!(target: LOG_TARGET, %error, "a checkpoint could not be signed");
                 PreparedCheckpoint::NotDue
             }
         })
@@ -72,7 +75,7 @@ async fn run_step(ctx: &JobContext, chain: &AuditChain) -> Result<bool, StoreErr
         PreparedCheckpoint::Signed(due, jws) => {
             ctx.store().transact(&request, |tx| audit::apply_task(tx, &due, &jws)).await?;
             if due.action != CheckpointAction::Checkpoint {
-                tracing::info!(chain = chain.name(), through = due.head.count, "old audit events were pruned");
+                tracing::info!(target: LOG_TARGET, chain = chain.name(), through = due.head.count, "old audit events were pruned");
             }
             Ok(true)
         }

@@ -11,6 +11,9 @@ use woad_identity::{GroupId, RealmId, realm};
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::ending_memberships";
+
 /// The interval between scans of all groups, by the wall clock.
 const SCAN_INTERVAL: Duration = Duration::from_secs(24 * 3600);
 /// The number of groups that are fetched at a time.
@@ -53,7 +56,7 @@ impl Job for ExpiringMembershipsJob {
                 Ok(NotifyOutcome::Deferred) if ctx.is_cancelled() => return,
                 Ok(NotifyOutcome::Deferred) => drop(held.insert(realm)),
                 Err(error) => {
-                    tracing::warn!(%error, %realm, "failed to notify users of expiring memberships; will retry");
+                    tracing::warn!(target: LOG_TARGET, %error, %realm, "failed to notify users of expiring memberships; will retry");
                     ctx.record_failure();
                 }
             }

@@ -9,6 +9,9 @@ use woad_identity::{GroupId, RealmId};
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::group_remains";
+
 /// The maximum number of steps for one group before the next group's turn.
 const MAX_STEPS_PER_TURN: usize = 64;
 const MAX_GROUPS_PER_ROUND: usize = 100;
@@ -38,7 +41,7 @@ impl Job for GroupDeletionJob {
                         }
                     }
                     Err(error) => {
-                        tracing::warn!(%error, %realm, group_id = %id, "a deletion step failed; will retry");
+                        tracing::warn!(target: LOG_TARGET, %error, %realm, group_id = %id, "a deletion step failed; will retry");
                         return ctx.record_failure();
                     }
                 }

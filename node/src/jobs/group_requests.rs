@@ -46,7 +46,7 @@ async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, Stor
 mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Timestamp, TxDecision};
-    use woad_identity::group_request::{self as requests, GroupRequest};
+    use woad_identity::group_request::{self, GroupRequest};
     use woad_identity::realm::{Realm, Realms};
     use woad_identity::{GroupId, RequestId};
 
@@ -61,16 +61,16 @@ mod tests {
             for n in 0..120 {
                 let row = GroupRequest {
                     group: GroupId([9; 16]).0.to_vec(),
-                    person: vec![n; 16],
+                    user: vec![n; 16],
                     state: 1,
                     ..GroupRequest::default()
                 };
-                tx.put::<requests::GroupRequests>((realm.clone(), RequestId([n; 16])), row)?.unwrap();
+                tx.put::<group_request::GroupRequests>((realm.clone(), RequestId([n; 16])), row)?.unwrap();
             }
             Ok(TxDecision::Commit(()))
         });
         put.unwrap();
         GroupRequestReminderJob.run_round(&JobContext::for_test(&memory, GroupRequestReminderJob::NAME)).await;
-        assert!(memory.with_view(|view| requests::list_pending(view, &realm)).unwrap().is_empty());
+        assert!(memory.with_view(|view| group_request::list_pending(view, &realm)).unwrap().is_empty());
     }
 }

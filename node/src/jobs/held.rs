@@ -32,7 +32,7 @@ impl HeldJobs {
         let mut by_job = self.realms.lock();
         let previous = by_job.entry(job).or_default();
         for realm in current.difference(previous) {
-            tracing::info!(job, %realm, "a job is held back until fewer emails of this realm are queued; see woadctl mail list");
+            tracing::info!(job, %realm, "a job is held back until fewer emails of this realm are queued; see woadctl email list");
         }
         *previous = current;
     }

@@ -8,6 +8,9 @@ use woad_identity::{Kid, RealmId, realm};
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::signing_keys";
+
 /// The interval between checks. It uses the wall clock, like all deadlines here, which have days of slack.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 
@@ -37,7 +40,7 @@ impl Job for KeyRotationJob {
             match rotate_keys(ctx, &realm, algs).await {
                 Ok(()) => ctx.record_success(),
                 Err(error) => {
-                    tracing::warn!(%error, %realm, "failed to rotate signing keys; will retry");
+                    tracing::warn!(target: LOG_TARGET, %error, %realm, "failed to rotate signing keys; will retry");
                     ctx.record_failure();
                 }
             }
@@ -61,7 +64,7 @@ async fn rotate_keys(ctx: &JobContext, realm: &RealmId, algs: Vec<SigningAlg>) -
     let caller = ctx.caller();
     ctx.store().transact(&ctx.request(), |tx| keys::apply_due_rotation(tx, realm, &new_keys, &caller)).await?;
     for key in new_keys {
-        tracing::info!(%realm, kid = %key.kid, alg = key.alg.name(), "the next signing key was published");
+        tracing::info!(target: LOG_TARGET, %realm, kid = %key.kid, alg = key.alg.name(), "the next signing key was published");
     }
     Ok(())
 }

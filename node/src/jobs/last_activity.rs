@@ -7,6 +7,9 @@ use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::activity;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::uses";
+
 /// The interval between writes. A crash loses at most this much activity, which the next use records again.
 const FLUSH_INTERVAL: Duration = Duration::from_secs(60);
 /// The number of users and clients that are looked up together, to keep request latency low.
@@ -18,7 +21,7 @@ const WRITE_BATCH_SIZE: usize = 100;
 pub(super) async fn run(services: Services, stop: CancellationToken) {
     while tokio::time::timeout(FLUSH_INTERVAL, stop.cancelled()).await.is_err() {
         if let Err(error) = flush(&services).await {
-            tracing::debug!(%error, "failed to record the last activity of users and clients");
+            tracing::debug!(target: LOG_TARGET, %error, "failed to record the last activity of users and clients");
         }
     }
 }
@@ -52,7 +55,7 @@ mod tests {
         let memory = MemoryStore::new(Timestamp(1_800_000_000_000), woad_identity::tables());
         let metrics = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(Store::new(std::sync::Arc::<MemoryStore>::clone(&memory)), metrics);
-        let (realm, mira, nobody) = (RealmId::parse("vo").unwrap(), UserId([1; 16]), UserId([2; 16]));
+        let (realm, mira, unknown_user) = (RealmId::parse("vo").unwrap(), UserId([1; 16]), UserId([2; 16]));
         let row = User { user_name: "mira".into(), status: 1, ..User::default() };
         let put = memory.run(|tx| {
             tx.put::<Users>((realm.clone(), mira), row.clone())?.unwrap();
@@ -68,11 +71,11 @@ mod tests {
             for _ in 0..1_000 {
                 services.activity.record(&realm, LifecycleSubject::User(mira));
             }
-            services.activity.record(&realm, LifecycleSubject::User(nobody));
+            services.activity.record(&realm, LifecycleSubject::User(unknown_user));
             flush(&services).await.unwrap();
             assert_eq!(revision() != before, hours != 23);
             assert_eq!(last(mira) == Some(now), hours != 23);
         }
-        assert_eq!(last(nobody), None, "who is gone leaves nothing");
+        assert_eq!(last(unknown_user), None, "who is gone leaves nothing");
     }
 }

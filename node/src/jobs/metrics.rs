@@ -72,7 +72,7 @@ impl JobMetrics {
     /// Returns the collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
-        let own: [Box<dyn Collector>; 7] = [
+        let job_collectors: [Box<dyn Collector>; 7] = [
             Box::new(self.steps.clone()),
             Box::new(self.held.gauge.clone()),
             Box::new(self.pending_deletions.clone()),
@@ -81,7 +81,7 @@ impl JobMetrics {
             Box::new(self.reviews_held.clone()),
             Box::new(self.source_warnings.clone()),
         ];
-        own.into_iter().chain(self.outbox.collectors()).collect()
+        job_collectors.into_iter().chain(self.outbox.collectors()).collect()
     }
 
     pub(super) fn record_step(&self, job: &str, outcome: &str) {

@@ -9,6 +9,9 @@ use woad_identity::realm;
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::role_remains";
+
 /// The job that removes these leftover records. It skips its first round, because a new leader has more urgent work and
 /// the records are harmless.
 #[derive(Default)]
@@ -24,7 +27,7 @@ impl Job for RoleCleanupJob {
         if std::mem::replace(&mut self.has_waited, true)
             && let Err(error) = sweep_realms(ctx).await
         {
-            tracing::warn!(%error, "failed to remove the remaining records of deleted roles; will retry");
+            tracing::warn!(target: LOG_TARGET, %error, "failed to remove the remaining records of deleted roles; will retry");
             ctx.record_failure();
         }
     }

@@ -11,6 +11,9 @@ use tokio::time::{sleep, timeout};
 use super::Job;
 use super::context::JobContext;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::lead";
+
 /// The interval between leadership checks.
 const LEADER_POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The time that a job has to finish its current step when this node stops or loses leadership. An unresponsive server
@@ -62,7 +65,7 @@ async fn run_rounds<J: Job>(ctx: JobContext) {
     loop {
         // The job's state is discarded after a panic.
         if AssertUnwindSafe(job.run_round(&ctx)).catch_unwind().await.is_err() {
-            tracing::error!(job = J::NAME, "a job panicked and was restarted; please report this bug");
+            tracing::error!(target: LOG_TARGET, job = J::NAME, "a job panicked and was restarted; please report this bug");
             ctx.record_failure();
             job = J::default();
         }

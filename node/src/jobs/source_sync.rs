@@ -15,6 +15,9 @@ use woad_identity_sources::{SourceConfig, SourceKind, list_warnings};
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::directories";
+
 /// The number of directories that are synchronised concurrently, so that a slow one delays no other.
 const MAX_CONCURRENT_SYNCS: usize = 4;
 /// The interval between counts of source warnings.
@@ -69,7 +72,7 @@ async fn sync_source(ctx: JobContext, remote: Arc<SourceConnector>, plan: SyncPl
         }
         Err(error) => {
             let (realm, manager) = (&remote.source().realm, &remote.source().id);
-            tracing::warn!(%realm, %manager, %error, "the synchronisation of an identity source did not complete; will retry");
+            tracing::warn!(target: LOG_TARGET, %realm, %manager, %error, "the synchronisation of an identity source did not complete; will retry");
             ctx.record_failure();
         }
     }

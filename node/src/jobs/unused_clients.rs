@@ -70,13 +70,13 @@ mod tests {
             // Of the last two clients, one never expires and the other expires later.
             let ends_ms = if number < UNUSED { 1_000 } else { 2_000 * u64::from(number - UNUSED) };
             let at = (realm.clone(), ClientId::from_random([number; 16]));
-            let made = memory.run(|tx| {
+            let created = memory.run(|tx| {
                 tx.put::<Clients>(at.clone(), Client::default())?.unwrap();
                 tx.put::<Registrations>(at.clone(), ClientRegistration { ends_ms, ..ClientRegistration::default() })?
                     .unwrap();
                 Ok(TxDecision::Commit(()))
             });
-            made.unwrap();
+            created.unwrap();
         }
         let ctx = JobContext::for_test(&memory, UnusedClientsJob::NAME);
         UnusedClientsJob.run_round(&ctx).await;

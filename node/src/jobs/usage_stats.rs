@@ -8,6 +8,9 @@ use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::stats;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::figures";
+
 /// The delay before retrying an unresponsive store.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
 /// The number of realms per transaction. Each takes a few of the 1024 mutations that a transaction may hold.
@@ -36,7 +39,7 @@ pub(super) async fn run(services: Services, node: u64, stop: CancellationToken) 
         }
         let Ok(day) = started.map(stats::day_number) else { continue };
         if let Err(error) = flush_counts(&services, node, day).await {
-            tracing::debug!(%error, "failed to record sign-in and token counts");
+            tracing::debug!(target: LOG_TARGET, %error, "failed to record sign-in and token counts");
         }
         let day_changed = cluster_time(&services).await.is_ok_and(|now| stats::day_number(now) != day);
         if day_changed || last_flush.elapsed() >= CLIENT_FLUSH_INTERVAL {

@@ -8,6 +8,9 @@ use woad_identity::{RealmId, UserId};
 
 use super::{Job, JobContext};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::deletions";
+
 /// The maximum number of steps for one user before the next user's turn, so that one user with many records does not
 /// hold up the others. The next round does the rest.
 const MAX_STEPS_PER_TURN: usize = 64;
@@ -39,7 +42,7 @@ impl Job for UserDeletionJob {
                         break;
                     }
                     Err(error) => {
-                        tracing::warn!(%error, realm = %realm, user = %id, "a deletion step failed; will retry");
+                        tracing::warn!(target: LOG_TARGET, %error, realm = %realm, user = %id, "a deletion step failed; will retry");
                         return ctx.record_failure();
                     }
                 }

@@ -10,6 +10,9 @@ use tracing_subscriber::EnvFilter;
 
 use super::level::{LogLevelError, parse_filter};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::log::dial";
+
 /// A callback that replaces the logger's filter.
 type ReloadFilter = Box<dyn Fn(EnvFilter) + Send + Sync>;
 
@@ -97,6 +100,6 @@ impl LevelControl {
             (self.reload)(filter);
         }
         state.level = None;
-        tracing::info!(log_level = self.configured, "the configured log level applies again");
+        tracing::info!(target: LOG_TARGET, log_level = self.configured, "the configured log level applies again");
     }
 }

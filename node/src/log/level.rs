@@ -112,8 +112,8 @@ mod tests {
             ("", "no level is given"),
             (" ,", "no level is given"),
         ] {
-            let told = parse_directives(text).unwrap_err();
-            assert!(told.starts_with(reason) && told.contains("trace"), "{text}: {told}");
+            let message = parse_directives(text).unwrap_err();
+            assert!(message.starts_with(reason) && message.contains("trace"), "{text}: {message}");
         }
     }
 }

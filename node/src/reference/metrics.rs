@@ -1,4 +1,4 @@
-//! Generates `docs/metrics.md`.
+//! Generates `docs/reference/metrics.md`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -57,7 +57,10 @@ fn all_families() -> prometheus::Result<BTreeMap<String, MetricDescription>> {
 mod tests {
     #[test]
     fn manual_matches_the_generated_reference() {
-        let written = include_str!("../../../docs/metrics.md");
-        assert!(written == super::render_metrics().unwrap(), "docs/metrics.md differs from `woad metrics-reference`");
+        let written = include_str!("../../../docs/reference/metrics.md");
+        assert!(
+            written == super::render_metrics().unwrap(),
+            "docs/reference/metrics.md differs from `woad metrics-reference`"
+        );
     }
 }

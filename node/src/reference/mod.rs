@@ -5,6 +5,7 @@ mod limits;
 mod metrics;
 
 pub use configuration::render_configuration;
+pub use limits::render_limits;
 pub use metrics::render_metrics;
 
 /// Escapes text for a cell of a Markdown table.

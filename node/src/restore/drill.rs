@@ -22,7 +22,7 @@ use zeroize::{Zeroize as _, Zeroizing};
 
 use super::build::{self, StateContents};
 use super::{RestoreCommandError, key_ring, plan, prove, remove_dir_with_retries};
-use crate::backup::{BackupTargetError, open_place};
+use crate::backup::{BackupTargetError, open_target};
 use crate::config::Config;
 use crate::store::StoreOptions;
 
@@ -185,7 +185,7 @@ async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sende
         mark: request.mark.clone(),
         ..BackupSchedule::default()
     };
-    let target = open_place(&schedule).await?;
+    let target = open_target(&schedule).await?;
     let catalogue = target.load_catalogue().await.map_err(RestoreCommandError::from)?;
     let incarnation = plan::find_incarnation(&catalogue, None, &request.cluster).map_err(RestoreCommandError::from)?;
     let plan = plan::build_plan(incarnation, None, &ring).map_err(RestoreCommandError::from)?;

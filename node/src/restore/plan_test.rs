@@ -9,9 +9,9 @@ async fn partly_saved_second_is_restored_as_far_as_possible_with_a_notice() {
         build_plan(&incarnation, until, &key_ring()).unwrap().write_summary(&mut out).unwrap();
         String::from_utf8(out).unwrap()
     };
-    let words = "log entry 30, at 1970-01-01 00:00:03Z: any later entries in the same second were not saved";
+    let message = "log entry 30, at 1970-01-01 00:00:03Z: any later entries in the same second were not saved";
     let cut = summary(Some(RestorePoint::Time(3_999)));
-    assert!(cut.contains(words), "{cut}");
+    assert!(cut.contains(message), "{cut}");
     for whole in [None, Some(RestorePoint::Time(2_999)), Some(RestorePoint::Index(30))] {
         assert!(!summary(whole).contains("not saved"), "{whole:?}");
     }

@@ -159,14 +159,15 @@ mod tests {
 
     #[test]
     fn long_list_is_truncated_per_table_with_a_notice() {
-        let one = |table, change: &str| Restriction {
+        let restriction = |table, change: &str| Restriction {
             realm: "vo".into(),
             table,
             user: None,
             extract_scope: woad_identity::restore::ExtractScope::Nothing,
             change: change.into(),
         };
-        let reverted = [one("groups", "first"), one("groups", "second"), one("clients", "third")];
+        let reverted =
+            [restriction("groups", "first"), restriction("groups", "second"), restriction("clients", "third")];
         let text = capture_output(|out| write_reverted(&reverted, 1, out));
         assert!(text.contains("vo: first") && text.contains("and 1 more") && text.contains("vo: third"), "{text}");
         assert!(!text.contains("second"), "{text}");

@@ -110,7 +110,8 @@ pub async fn run(config: Config, opener: Arc<dyn StoreOpener>, controls: NodeCon
     let throttle = ThrottleLimits { burst: limits.failures, per_minute: limits.failures_per_minute };
     let ca_directory = CaDirectory::from_path(config.certificates.authorities.clone());
     let allowed: Vec<IpNetwork> = config.outgoing.allow.iter().map(|allowed| allowed.0).collect();
-    let plan = ResourcePlan::from_limits(&config.limits, resources::raise_files()?, resources::memory_limit());
+    let plan =
+        ResourcePlan::from_limits(&config.limits, resources::raise_open_file_limit()?, resources::memory_limit());
     tracing::info!(?plan, "resource limits of this machine");
     let outgoing = OutgoingClient::new(allowed, config.outgoing.authorities.clone());
     let outgoing = Arc::new(outgoing.with_delivery_connections(plan.delivery_connections));
@@ -273,7 +274,7 @@ async fn start(
     let jobs = start_jobs(shared, member, config.node.data_dir.clone());
     shared.status.phases.enter(NodePhase::Running)?;
     drop(timeout_extension);
-    supervisor::notify_ready("serves");
+    supervisor::notify_ready("serving requests");
     controls.serving.notify_one();
     Ok(RunningTasks { https, voms, jobs, rejections, backups })
 }

@@ -11,6 +11,9 @@ use crate::phase::NodePhase;
 use crate::status::ProcessStatus;
 use crate::store::ClusterMember;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::runtime::stop";
+
 /// The time allowed for transferring leadership. A transfer either takes a few milliseconds or fails.
 const TRANSFER_TIMEOUT: Duration = Duration::from_millis(500);
 /// The minimum time that the store gets to stop: enough for a few final flushes.
@@ -50,8 +53,8 @@ async fn transfer_leadership(member: &Arc<dyn ClusterMember>) {
     }
     let request = StoreRequest { id: "stop".to_owned(), timeout: TRANSFER_TIMEOUT };
     match timeout(TRANSFER_TIMEOUT, control.transfer_leadership(&request, None)).await {
-        Ok(Ok(to)) => tracing::info!(node = to.0, "leadership transferred"),
-        Ok(Err(error)) => tracing::warn!(%error, "failed to transfer leadership"),
-        Err(_) => tracing::warn!("the leadership transfer timed out"),
+        Ok(Ok(to)) => tracing::info!(target: LOG_TARGET, node = to.0, "leadership transferred"),
+        Ok(Err(error)) => tracing::warn!(target: LOG_TARGET, %error, "failed to transfer leadership"),
+        Err(_) => tracing::warn!(target: LOG_TARGET, "the leadership transfer timed out"),
     }
 }

@@ -8,6 +8,9 @@ use arc_swap::ArcSwapOption;
 use rustls::pki_types::UnixTime;
 use woad_grid_certificates::{CaTrustStore, ExpiredCrlPolicy};
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::voms::trust";
+
 /// The interval between checks of the directory. Only the files' timestamps are read, unless one has changed.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
@@ -41,7 +44,7 @@ impl CaDirectory {
                 Ok(Ok(())) => warned = false,
                 Ok(Err(error)) => {
                     if !warned {
-                        tracing::warn!(folder = %self.path.display(), %error, "cannot load the certificate authorities");
+                        tracing::warn!(target: LOG_TARGET, folder = %self.path.display(), %error, "cannot load the certificate authorities");
                     }
                     warned = true;
                 }
@@ -57,13 +60,13 @@ impl CaDirectory {
         } else {
             let trust = CaTrustStore::open(&self.path, ExpiredCrlPolicy::default(), UnixTime::now())?;
             let authorities = trust.trusted_cas();
-            tracing::info!(folder = %self.path.display(), count = authorities.len(), "certificate authorities loaded");
+            tracing::info!(target: LOG_TARGET, folder = %self.path.display(), count = authorities.len(), "certificate authorities loaded");
             let findings = authorities.findings().to_vec();
             self.trust.store(Some(Arc::new(trust)));
             findings
         };
         for finding in findings {
-            tracing::warn!(file = finding.file, "certificate authorities: {}", finding.text);
+            tracing::warn!(target: LOG_TARGET, file = finding.file, "certificate authorities: {}", finding.text);
         }
         Ok(())
     }

@@ -98,10 +98,10 @@ async fn serve_connection(
     let mut stream = match timeout(HANDSHAKE_TIMEOUT, TlsAcceptor::from(tls()).accept(stream)).await? {
         Ok(stream) => stream,
         Err(error) => {
-            let refused = error.get_ref().and_then(|error| error.downcast_ref()).and_then(handshake_rejection);
-            if let Some(refused) = refused {
-                authority.metrics().record_certificate_rejected(refused.reason());
-                tracing::info!(target: "woad::refused", %vo, %peer, "client certificate rejected: {refused}");
+            let rejection = error.get_ref().and_then(|error| error.downcast_ref()).and_then(handshake_rejection);
+            if let Some(rejection) = rejection {
+                authority.metrics().record_certificate_rejected(rejection.reason());
+                tracing::info!(target: "woad::refused", %vo, %peer, "client certificate rejected: {rejection}");
             }
             return Err(error);
         }

@@ -131,7 +131,7 @@ impl ClusterFixture {
         let mut browser = Browser::new(&endpoints, &realm.issuer);
         public_client.obtain_code(&mut browser, &mfa_account, SCOPE).await?;
         let user_names =
-            users.iter().map(|(user, _)| user).chain([&mfa_account]).map(|it| it.user_name.clone()).collect();
+            users.iter().map(|(user, _)| user).chain([&mfa_account]).map(|account| account.user_name.clone()).collect();
         let mfa_user = crate::traffic::enrol_authenticator_app(&mut browser).await?.map(|app| (mfa_account, app));
         let monitor = RaftMonitor::start(&cluster.nodes);
         Ok(Self {

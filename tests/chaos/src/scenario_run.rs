@@ -160,7 +160,7 @@ impl ScenarioRun {
         let request = records
             .token_requests
             .iter()
-            .filter(|request| node_indexes.contains(&request.node) && request.span.start >= since);
+            .filter(|request| node_indexes.contains(&request.node) && request.interval.start >= since);
         let (succeeded, failed): (Vec<u16>, Vec<u16>) =
             request.map(|request| request.status).partition(|status| *status == 200);
         (succeeded.len(), failed)
@@ -254,7 +254,8 @@ async fn check_write_visibility(
     deadline: Instant,
 ) -> Result<()> {
     let (participants, records) = (&traffic.participants, &traffic.recorder);
-    let writer = participants.nodes.iter().find(|it| it.index == node_index).context("unknown node")?;
+    let writer =
+        participants.nodes.iter().find(|participant| participant.index == node_index).context("unknown node")?;
     let mut number = 0;
     let write = async || {
         number += 1;
@@ -266,7 +267,7 @@ async fn check_write_visibility(
     };
     let limit = deadline.saturating_duration_since(Instant::now());
     let (id, _) = eventually(&format!("node {} accepts a write", node_index + 1), limit, write).await?;
-    for reader in participants.nodes.iter().filter(|it| node_indexes.contains(&it.index)) {
+    for reader in participants.nodes.iter().filter(|participant| node_indexes.contains(&participant.index)) {
         let read = async || {
             let response = reader.scim.send(Method::GET, &format!("/Users/{id}"), None).await.ok()?;
             (response.status < 500).then_some(response.status)

@@ -27,8 +27,8 @@ pub struct Target {
     pub run: fn(&[u8]),
     /// Returns the initial inputs. Where the format has an encoder, the encoder produces them.
     pub seeds: fn() -> Vec<Vec<u8>>,
-    /// The dictionary: tokens of the input format that mutations insert.
-    pub words: &'static [&'static str],
+    /// The tokens of the input format that mutations insert.
+    pub dictionary: &'static [&'static str],
     /// The number of mutated inputs in one test run, chosen to take about a second.
     pub rounds: u32,
 }

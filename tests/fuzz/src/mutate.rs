@@ -56,14 +56,14 @@ const BOUNDARY_VALUES: [u64; 14] = [
 pub struct Mutator<'a> {
     rng: Rng,
     pool: &'a [Vec<u8>],
-    words: &'a [&'a str],
+    dictionary: &'a [&'a str],
 }
 
 impl<'a> Mutator<'a> {
     /// Creates a mutator for a pool and a dictionary. The same arguments always produce the same inputs.
     #[must_use]
-    pub fn new(seed: u64, pool: &'a [Vec<u8>], words: &'a [&'a str]) -> Self {
-        Self { rng: Rng::new(seed), pool, words }
+    pub fn new(seed: u64, pool: &'a [Vec<u8>], dictionary: &'a [&'a str]) -> Self {
+        Self { rng: Rng::new(seed), pool, dictionary }
     }
 
     /// Returns the next mutated input.
@@ -99,8 +99,8 @@ impl<'a> Mutator<'a> {
     }
 
     fn random_word(&mut self) -> Vec<u8> {
-        let index = self.rng.below(self.words.len());
-        match self.words.get(index) {
+        let index = self.rng.below(self.dictionary.len());
+        match self.dictionary.get(index) {
             Some(word) => word.as_bytes().to_vec(),
             None => (0..=self.rng.below(4)).map(|_| self.random_byte()).collect(),
         }

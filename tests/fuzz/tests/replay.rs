@@ -100,7 +100,7 @@ fn run_mutations(target: &'static Target) {
         let inputs =
             read_inputs("corpus", target).into_iter().chain(read_inputs("crashes", target)).map(|(_, input)| input);
         let pool: Vec<Vec<u8>> = (target.seeds)().into_iter().chain(inputs).collect();
-        let mut mutator = Mutator::new(seed, &pool, target.words);
+        let mut mutator = Mutator::new(seed, &pool, target.dictionary);
         for round in 0..rounds {
             run_input(target, &format!("round {round} of seed {seed}"), &mutator.next_input());
         }
@@ -119,7 +119,7 @@ macro_rules! tests {
             }
 
             #[test]
-            fn holds_for_what_is_made_of_it() {
+            fn holds_for_mutated_inputs() {
                 super::run_mutations(&TARGET);
             }
         })*

@@ -13,31 +13,31 @@ use openidconnect::{
     TokenResponse as _,
 };
 use serde_json::{Value, json};
-use woad_tests::{Browser, Endpoint, Page};
+use woad_tests::{Browser, BrowserPage, HttpsEndpoint};
 
 /// The line printed before the result.
 const DONE: &str = "done";
 
 async fn send(http: &reqwest::Client, request: HttpRequest) -> Result<HttpResponse, reqwest::Error> {
-    let answer = http.execute(request.try_into()?).await?;
-    let (status, headers) = (answer.status(), answer.headers().clone());
-    let mut response = HttpResponse::new(answer.bytes().await?.to_vec());
+    let received = http.execute(request.try_into()?).await?;
+    let (status, headers) = (received.status(), received.headers().clone());
+    let mut response = HttpResponse::new(received.bytes().await?.to_vec());
     *response.status_mut() = status;
     *response.headers_mut() = headers;
     Ok(response)
 }
 
 /// Opens the URL in the user's browser, signs in if prompted, and gives consent.
-async fn sign_in_and_approve(browser: &mut Browser, url: &str, asked: &Asked) -> Result<Page> {
-    let path = url.strip_prefix(asked.text("issuer")?).context("not the issuer's")?;
+async fn sign_in_and_approve(browser: &mut Browser, url: &str, input: &TestInput) -> Result<BrowserPage> {
+    let path = url.strip_prefix(input.text("issuer")?).context("not the issuer's")?;
     let page = browser.open(path).await?;
-    let page = browser.log_in(page, asked.text("user")?, asked.text("password")?).await?;
-    browser.approve(page).await
+    let page = browser.log_in(page, input.text("user")?, input.text("password")?).await?;
+    browser.approve_consent(page).await
 }
 
 struct TestInput(Value);
 
-impl Asked {
+impl TestInput {
     fn text(&self, name: &str) -> Result<&str> {
         self.0.get(name).and_then(Value::as_str).with_context(|| format!("no {name}"))
     }
@@ -47,14 +47,14 @@ impl Asked {
 async fn main() -> Result<()> {
     let mut line = String::new();
     io::stdin().read_line(&mut line)?;
-    let asked = Asked(serde_json::from_str(&line)?);
-    let issuer = asked.text("issuer")?;
-    let authority = fs::read_to_string(asked.text("authority")?)?;
+    let input = TestInput(serde_json::from_str(&line)?);
+    let issuer = input.text("issuer")?;
+    let ca_pem = fs::read_to_string(input.text("authority")?)?;
     let port = issuer.rsplit(':').next().and_then(|port| port.parse().ok()).context("no port")?;
-    let gate = Endpoint::behind_proxy(SocketAddr::from(([127, 0, 0, 1], port)), &authority, issuer)?;
-    let mut browser = Browser::at(&gate, issuer);
+    let proxy = HttpsEndpoint::behind_proxy(SocketAddr::from(([127, 0, 0, 1], port)), &ca_pem, issuer)?;
+    let mut browser = Browser::for_node(&proxy, issuer);
     let http = reqwest::Client::builder()
-        .tls_certs_only([reqwest::Certificate::from_pem(authority.as_bytes())?])
+        .tls_certs_only([reqwest::Certificate::from_pem(ca_pem.as_bytes())?])
         .no_proxy()
         // Each request may reach a different node.
         .pool_max_idle_per_host(0)
@@ -63,24 +63,25 @@ async fn main() -> Result<()> {
     let http = |request| send(&http, request);
 
     let provider = ProviderMetadataWithLogout::discover_async(IssuerUrl::new(issuer.to_owned())?, &http).await?;
-    let leave = provider.additional_metadata().end_session_endpoint.clone().context("no end_session_endpoint")?;
-    let (id, secret) = (asked.text("client_id")?.to_owned(), asked.text("client_secret")?.to_owned());
+    let end_session_endpoint =
+        provider.additional_metadata().end_session_endpoint.clone().context("no end_session_endpoint")?;
+    let (id, secret) = (input.text("client_id")?.to_owned(), input.text("client_secret")?.to_owned());
     let client = CoreClient::from_provider_metadata(provider, ClientId::new(id), Some(ClientSecret::new(secret)))
-        .set_redirect_uri(RedirectUrl::new(asked.text("redirect_uri")?.to_owned())?);
+        .set_redirect_uri(RedirectUrl::new(input.text("redirect_uri")?.to_owned())?);
 
     let (challenge, verifier) = PkceCodeChallenge::new_random_sha256();
     let flow = CoreAuthenticationFlow::AuthorizationCode;
     let mut request =
         client.authorize_url(flow, CsrfToken::new_random, Nonce::new_random).set_pkce_challenge(challenge);
-    for scope in asked.text("scope")?.split(' ').filter(|scope| *scope != "openid") {
+    for scope in input.text("scope")?.split(' ').filter(|scope| *scope != "openid") {
         request = request.add_scope(Scope::new(scope.to_owned()));
     }
     let (url, state, nonce) = request.url();
-    let back = visit(&mut browser, url.as_str(), &asked).await?;
-    ensure!(back.left()?.starts_with(asked.text("redirect_uri")?), "the browser stands at {back:?}");
-    ensure!(back.parameter("state") == *state.secret(), "another state: {back:?}");
+    let callback = sign_in_and_approve(&mut browser, url.as_str(), &input).await?;
+    ensure!(callback.redirect_url()?.starts_with(input.text("redirect_uri")?), "the browser is at {callback:?}");
+    ensure!(callback.parameter("state") == *state.secret(), "another state: {callback:?}");
 
-    let code = AuthorizationCode::new(back.parameter("code"));
+    let code = AuthorizationCode::new(callback.parameter("code"));
     let tokens = client.exchange_code(code)?.set_pkce_verifier(verifier).request_async(&http).await?;
     let id_token = tokens.id_token().context("no ID token")?;
     let claims = id_token.claims(&client.id_token_verifier(), &nonce)?;
@@ -91,20 +92,20 @@ async fn main() -> Result<()> {
     let refresh = tokens.refresh_token().context("no refresh token")?;
     let refreshed = client.exchange_refresh_token(refresh)?.request_async(&http).await?;
     ensure!(refreshed.access_token().secret() != tokens.access_token().secret(), "the same access token again");
-    let again: CoreUserInfoClaims = client
+    let refreshed_userinfo: CoreUserInfoClaims = client
         .user_info(refreshed.access_token().clone(), Some(subject))
         .context("no userinfo")?
         .request_async(&http)
         .await?;
-    ensure!(again.subject() == userinfo.subject(), "another person after the refresh");
+    ensure!(refreshed_userinfo.subject() == userinfo.subject(), "another user after the refresh");
 
-    let goodbye = asked.text("post_logout_redirect_uri")?;
-    let leave = LogoutRequest::from(leave)
+    let post_logout_uri = input.text("post_logout_redirect_uri")?;
+    let logout_url = LogoutRequest::from(end_session_endpoint)
         .set_id_token_hint(id_token)
-        .set_post_logout_redirect_uri(PostLogoutRedirectUrl::new(goodbye.to_owned())?)
+        .set_post_logout_redirect_uri(PostLogoutRedirectUrl::new(post_logout_uri.to_owned())?)
         .http_get_url();
-    let left = browser.open(leave.as_str().strip_prefix(issuer).context("not the issuer's")?).await?;
-    ensure!(left.left()?.starts_with(goodbye), "logout ends at {left:?}");
+    let logout_page = browser.open(logout_url.as_str().strip_prefix(issuer).context("not the issuer's")?).await?;
+    ensure!(logout_page.redirect_url()?.starts_with(post_logout_uri), "logout ends at {logout_page:?}");
 
     println!("{DONE}\n{}", json!({"claims": claims, "userinfo": userinfo}));
     Ok(())

@@ -82,5 +82,8 @@ pub fn find_ambiguous_names(html: &str) -> Vec<String> {
             }
         }
     }
-    all.into_iter().filter(|(name, action)| name.is_empty() || action.len() > 1).map(|one| format!("{one:?}")).collect()
+    all.into_iter()
+        .filter(|(name, action)| name.is_empty() || action.len() > 1)
+        .map(|control| format!("{control:?}"))
+        .collect()
 }

@@ -70,8 +70,8 @@ fn run_transaction(tx: &mut Tx<'_>, id: u64, write: WriteOperation) -> Result<Tx
         WriteOperation::Rotate { family, presented } => match tx.get::<Families>(&family)?.map(|found| found.row) {
             None => put::<Families>(tx, family, row(id, 0), id)?,
             Some(Row { b: 1, .. }) => TxDecision::NoWrite(NO_VALUE),
-            Some(known) if known.a == presented => put::<Families>(tx, family, row(id, 0), id)?,
-            Some(known) => put::<Families>(tx, family, row(known.a, 1), FAMILY_REVOKED)?,
+            Some(existing) if existing.a == presented => put::<Families>(tx, family, row(id, 0), id)?,
+            Some(existing) => put::<Families>(tx, family, row(existing.a, 1), FAMILY_REVOKED)?,
         },
         WriteOperation::Increment { counter } => {
             let next = tx.get::<Counters>(&counter)?.map_or(0, |found| found.row.a) + 1;
@@ -168,7 +168,7 @@ pub(crate) async fn read_receipts(
     let request = StoreRequest { id: String::new(), timeout };
     let response = store.view(&request, Freshness::Linearizable, |view| {
         let all = view.scan::<Receipts>(&(), None, usize::MAX)?;
-        Ok(all.into_iter().map(|it| (it.key, it.revision, it.row.a, it.row.b)).collect::<Vec<_>>())
+        Ok(all.into_iter().map(|record| (record.key, record.revision, record.row.a, record.row.b)).collect::<Vec<_>>())
     });
     Ok(response.await?.value)
 }

@@ -168,10 +168,10 @@ impl FaultInjector {
         if members.len() < 2 {
             return;
         }
-        let one = members[simulation.rng.random_range(0..members.len())];
+        let target_host = members[simulation.rng.random_range(0..members.len())];
         let other = loop {
             let other = members[simulation.rng.random_range(0..members.len())];
-            if other != one {
+            if other != target_host {
                 break other;
             }
         };
@@ -181,7 +181,7 @@ impl FaultInjector {
             FaultFocus::Mixed => {}
         }
         let name = |at: usize| format!("n{}", at + 1);
-        let (a, b) = (name(one), name(other));
+        let (a, b) = (name(target_host), name(other));
         let random_end =
             |simulation: &mut SimulatedCluster, from: u64, to: u64| tick + simulation.rng.random_range(from..to);
         match simulation.rng.random_range(0..126) {
@@ -190,7 +190,7 @@ impl FaultInjector {
                 let until = if long { random_end(simulation, 2_000, 6_000) } else { random_end(simulation, 30, 600) };
                 let kind = if long { "crash-long" } else { "crash-short" };
                 simulation.shared.borrow_mut().record_fault(kind, &format!("{a} until {until}"));
-                self.crash(simulation, one, until);
+                self.crash(simulation, target_host, until);
             }
             16..21 => {
                 let only_majority = simulation.rng.random_bool(0.5);
@@ -199,7 +199,7 @@ impl FaultInjector {
                     .shared
                     .borrow_mut()
                     .record_fault("power-cut", &format!("of {} hosts starting at {a}", members.len() - survivors));
-                let from = members.iter().position(|at| *at == one).unwrap_or_default();
+                let from = members.iter().position(|at| *at == target_host).unwrap_or_default();
                 for step in 0..members.len() - survivors {
                     let until = random_end(simulation, 50, 1_200);
                     self.crash(simulation, members[(from + step) % members.len()], until);
@@ -221,59 +221,59 @@ impl FaultInjector {
                 }
                 self.scheduled.push((until, ScheduledAction::Repair(links)));
             }
-            33..41 if self.claim_link(one, other) => {
+            33..41 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 100, 3_000);
                 simulation.shared.borrow_mut().record_fault("one-way", &format!("{a} to {b} until {until}"));
                 simulation.sim.partition_oneway(a.as_str(), b.as_str());
-                self.scheduled.push((until, ScheduledAction::Repair(vec![(one, other)])));
+                self.scheduled.push((until, ScheduledAction::Repair(vec![(target_host, other)])));
             }
-            41..50 if self.claim_link(one, other) => {
+            41..50 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 50, 1_200);
                 simulation.shared.borrow_mut().record_fault("hold", &format!("{a} and {b} until {until}"));
                 simulation.sim.hold(a.as_str(), b.as_str());
-                self.scheduled.push((until, ScheduledAction::Release(one, other)));
+                self.scheduled.push((until, ScheduledAction::Release(target_host, other)));
             }
-            50..60 if self.claim_link(one, other) => {
+            50..60 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 200, 3_000);
                 let ms = simulation.rng.random_range(30..400);
                 simulation.shared.borrow_mut().record_fault("latency", &format!("{a} and {b} {ms} ms until {until}"));
                 simulation.sim.set_link_latency(a.as_str(), b.as_str(), Duration::from_millis(ms));
-                self.scheduled.push((until, ScheduledAction::Latency(one, other)));
+                self.scheduled.push((until, ScheduledAction::Latency(target_host, other)));
             }
-            60..68 if self.claim_link(one, other) => {
+            60..68 if self.claim_link(target_host, other) => {
                 let until = random_end(simulation, 200, 2_000);
                 let rate = simulation.rng.random_range(0.005..0.1);
                 simulation.shared.borrow_mut().record_fault("loss", &format!("{a} and {b} {rate:.3} until {until}"));
                 simulation.sim.set_link_fail_rate(a.as_str(), b.as_str(), rate);
-                self.scheduled.push((until, ScheduledAction::Loss(one, other)));
+                self.scheduled.push((until, ScheduledAction::Loss(target_host, other)));
             }
             68..76 => {
                 let until = random_end(simulation, 300, 3_000);
                 let ms = simulation.rng.random_range(10..1_300);
                 simulation.shared.borrow_mut().record_fault("slow-disk", &format!("{a} {ms} ms until {until}"));
-                simulation.shared.borrow().hosts[one].flush_us.set((ms * 100, ms * 1_000));
-                self.scheduled.push((until, ScheduledAction::Disk(one)));
+                simulation.shared.borrow().hosts[target_host].flush_us.set((ms * 100, ms * 1_000));
+                self.scheduled.push((until, ScheduledAction::Disk(target_host)));
             }
             76..82 if !self.scheduled.iter().any(|(_, scheduled)| matches!(scheduled, ScheduledAction::Clock(_))) => {
-                let one = *self.skewed_host.get_or_insert(one);
-                let a = name(one);
+                let target_host = *self.skewed_host.get_or_insert(target_host);
+                let a = name(target_host);
                 let until = random_end(simulation, 500, 6_000);
                 let ms: i64 = simulation.rng.random_range(1_000..4_000_000);
                 let ms = if simulation.rng.random_bool(0.5) { ms } else { -ms };
                 simulation.shared.borrow_mut().record_fault("clock-jump", &format!("{a} by {ms} ms until {until}"));
-                simulation.shared.borrow().hosts[one].machine.skew_ms.set(ms);
-                self.scheduled.push((until, ScheduledAction::Clock(one)));
+                simulation.shared.borrow().hosts[target_host].machine.skew_ms.set(ms);
+                self.scheduled.push((until, ScheduledAction::Clock(target_host)));
             }
             82..85 => {
                 simulation.shared.borrow_mut().trace_line(&"fault: corrupt the next run of a snapshot");
                 raft_store::simulation::corrupt_next_run();
             }
-            85..92 => drop(simulation.send_job(one, HostJob::Transfer)),
-            92..96 => Self::add_member(simulation, one),
-            96..106 => Self::remove_member(simulation, one, other),
-            106..115 => self.slow_connection(simulation, tick, one, other),
-            115..119 => self.one_way_delay(simulation, tick, one, other),
-            119..124 => connection::reset(simulation, one, other),
+            85..92 => drop(simulation.send_job(target_host, HostJob::Transfer)),
+            92..96 => Self::add_member(simulation, target_host),
+            96..106 => Self::remove_member(simulation, target_host, other),
+            106..115 => self.slow_connection(simulation, tick, target_host, other),
+            115..119 => self.one_way_delay(simulation, tick, target_host, other),
+            119..124 => connection::reset(simulation, target_host, other),
             124..126 => self.begin_slow_drain(simulation, tick, &members),
             _ => {}
         }
@@ -377,20 +377,22 @@ impl FaultInjector {
         self.schedule_slow_drain_end(tick);
         let mut scheduled = std::mem::take(&mut self.scheduled);
         scheduled.sort_by_key(|(at, _)| *at);
-        scheduled.retain(|(_, it)| !matches!(it, ScheduledAction::Kill(_)));
-        for (_, it) in &mut scheduled {
-            if let ScheduledAction::Strand(stranded) = *it {
-                *it = ScheduledAction::Repair(self.faulty_links(stranded.leader));
+        scheduled.retain(|(_, scheduled_action)| !matches!(scheduled_action, ScheduledAction::Kill(_)));
+        for (_, scheduled_action) in &mut scheduled {
+            if let ScheduledAction::Strand(stranded) = *scheduled_action {
+                *scheduled_action = ScheduledAction::Repair(self.faulty_links(stranded.leader));
             }
         }
         // Hosts that are switched off stay off.
         let off: Vec<usize> = scheduled
             .iter()
-            .filter_map(|(_, it)| if let ScheduledAction::Off(at) = it { Some(*at) } else { None })
+            .filter_map(
+                |(_, scheduled_action)| if let ScheduledAction::Off(at) = scheduled_action { Some(*at) } else { None },
+            )
             .collect();
-        for (_, it) in scheduled {
-            if !matches!(it, ScheduledAction::Start(at) if off.contains(&at)) {
-                self.run_action(simulation, it);
+        for (_, scheduled_action) in scheduled {
+            if !matches!(scheduled_action, ScheduledAction::Start(at) if off.contains(&at)) {
+                self.run_action(simulation, scheduled_action);
             }
         }
     }

@@ -2,7 +2,7 @@
 //! reproduces it.
 //!
 //! `woad-simulation --seed 7` runs one seed. `woad-simulation run --seeds 1..=500` runs many, each in its own process.
-//! See docs/adr/0017.
+//! See docs/internals/adr/0017.
 
 #![allow(
     clippy::unwrap_used,
@@ -43,7 +43,7 @@ struct Cli {
     #[command(subcommand)]
     command: Option<Command>,
     #[command(flatten)]
-    one: SingleRunArgs,
+    single_run: SingleRunArgs,
 }
 
 /// Options for a single run in this process.
@@ -73,7 +73,7 @@ fn main() -> ExitCode {
     let cli = Cli::parse();
     match cli.command {
         Some(Command::Run(run)) => batch::run(&run),
-        None => run_single(&cli.one),
+        None => run_single(&cli.single_run),
     }
 }
 

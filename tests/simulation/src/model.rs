@@ -76,8 +76,8 @@ impl SequentialModel {
             }
             WriteOperation::Consume { code } => self.codes.remove(&code).unwrap_or(NO_VALUE),
             WriteOperation::Rotate { family, presented } => {
-                let known = self.families.get(&family).copied();
-                match known {
+                let current = self.families.get(&family).copied();
+                match current {
                     Some((valid, _)) if valid != presented => {
                         self.families.insert(family, (valid, true));
                         FAMILY_REVOKED

@@ -246,15 +246,15 @@ impl Oracle {
         self.observations.sort_by_key(|observed| (observed.revision, observed.id));
         let mut observed = self.observations.iter().peekable();
         let mut check_reads = |model: &SequentialModel, below: u64| -> Result<(), Violation> {
-            while let Some(it) = observed.next_if(|it| it.revision < below) {
-                let expected = match it.operation {
-                    Operation::Write(write) => model.result_without_write(write, it.now),
-                    Operation::Read(read, _) => Some(model.read(read, it.now)),
+            while let Some(observation) = observed.next_if(|observation| observation.revision < below) {
+                let expected = match observation.operation {
+                    Operation::Write(write) => model.result_without_write(write, observation.now),
+                    Operation::Read(read, _) => Some(model.read(read, observation.now)),
                 };
-                if expected != Some(it.result) {
+                if expected != Some(observation.result) {
                     return Err(format!(
                         "{} {:?} was answered {} at {}; in the order of revisions it is {expected:?}",
-                        it.id, it.operation, it.result, it.revision
+                        observation.id, observation.operation, observation.result, observation.revision
                     ));
                 }
             }

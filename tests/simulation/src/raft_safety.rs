@@ -151,9 +151,9 @@ impl RaftSafetyChecker {
         for (at, crc) in entries {
             if let Some(previous) = previous {
                 let observed = (crc, Some(previous));
-                let known = self.entries.entry((at.index, at.term, at.leader)).or_insert(observed);
-                if *known != observed {
-                    return Err(format!("log matching: node {id} has {at:?} {observed:?}, elsewhere {known:?}"));
+                let recorded = self.entries.entry((at.index, at.term, at.leader)).or_insert(observed);
+                if *recorded != observed {
+                    return Err(format!("log matching: node {id} has {at:?} {observed:?}, elsewhere {recorded:?}"));
                 }
             }
             previous = Some(at);
@@ -201,13 +201,13 @@ impl RaftSafetyChecker {
         let from = if restarted { 0 } else { index(before.committed).max(index(before.applied)) };
         let Some(member) = self.members.get(&id) else { return Ok(()) };
         for (at, entry) in member.log.range(from + 1..).take_while(|(at, _)| **at <= upto) {
-            let known = self.committed.entry(*at).or_insert(*entry);
-            if known != entry {
-                return Err(format!("committed: node {id} has {entry:?} where {known:?} was committed"));
+            let recorded = self.committed.entry(*at).or_insert(*entry);
+            if recorded != entry {
+                return Err(format!("committed: node {id} has {entry:?} where {recorded:?} was committed"));
             }
         }
         for at in [status.applied, status.committed].into_iter().flatten() {
-            if self.committed.get(&at.index).is_some_and(|(known, _)| *known != at) {
+            if self.committed.get(&at.index).is_some_and(|(recorded, _)| *recorded != at) {
                 return Err(format!(
                     "committed: node {id} is at {at:?}, which differs from the committed entry at that index"
                 ));
@@ -221,7 +221,7 @@ impl RaftSafetyChecker {
         let (at, digest) = node.state_digest().map_err(|error| format!("digest of node {id}: {error}"))?;
         match self.digests.get(&at.0) {
             None => drop(self.digests.insert(at.0, (digest, id))),
-            Some((known, _)) if *known == digest => self.digests_compared += 1,
+            Some((recorded, _)) if *recorded == digest => self.digests_compared += 1,
             Some((_, other)) => return Err(format!("digest: nodes {id} and {other} differ at {at}")),
         }
         Ok((at.0, digest))

@@ -105,17 +105,6 @@ pub fn extract_example(page: &str, language: &str) -> Result<String> {
     Ok(lines.take_while(|line| *line != "```").flat_map(|line| [line, "\n"]).collect())
 }
 
-/// Returns the targets of links to files in this repository, without their fragments.
-#[must_use]
-pub fn extract_links(page: &str) -> Vec<String> {
-    page.split("](")
-        .skip(1)
-        .filter_map(|rest| rest.split_once(')').map(|(target, _)| target))
-        .filter(|target| !target.contains("://") && !target.starts_with('#') && !target.contains(char::is_whitespace))
-        .map(|target| target.split('#').next().unwrap_or_default().to_owned())
-        .collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -28,10 +28,10 @@ pub fn read_page(path: &str) -> Result<String> {
     fs::read_to_string(&path).with_context(|| path.display().to_string())
 }
 
-/// Returns the blocks of `docs/by-hand.md`, which set up a cluster of three voters.
+/// Returns the blocks of `docs/operate/manual-install.md`, which set up a cluster of three voters.
 ///
 /// # Errors
 /// When the page can't be read.
 pub fn cluster_setup_blocks() -> Result<Vec<CommandBlock>> {
-    block::parse(&read_page("docs/by-hand.md")?)
+    block::parse(&read_page("docs/operate/manual-install.md")?)
 }

@@ -1,6 +1,6 @@
 set -euo pipefail
 
-# Sets which host the commands are run on.
+# Selects the host on which commands run.
 on() {
     HOST=$1 ADDRESS=$2 HERE="$ROOT/$1"
     export WOAD_NODE_DATA_DIR="$HERE/var/lib/woad" WOAD_OPERATIONS_SOCKET="$HERE/var/lib/woad/woad.sock"
@@ -8,7 +8,7 @@ on() {
     echo "==== $HOST" >&2
 }
 
-# Kept apart from any service of this machine.
+# Isolated from any service on this machine.
 hostname() { echo "$ADDRESS"; }
 
 sudo() {
@@ -27,14 +27,14 @@ curl() {
     command curl --max-time 20 "${words[@]}"
 }
 
-# The name of the VOMS servers leads to the present host.
+# The VOMS servers' host name resolves to the current host.
 woadctl() {
     local words=() word
     for word in "$@"; do words+=("${word/#voms.example.org:/$ADDRESS:}"); done
     command woadctl "${words[@]}"
 }
 
-# What readers destroy on a host they have put away before: it can be fetched from $ROOT/safe.
+# Readers back up files before destroying them on a host; the copies are in $ROOT/safe.
 shred() {
     local word
     mkdir -p "$ROOT/safe"
@@ -51,7 +51,7 @@ start() {
     echo $! >"$HERE/pid"
 }
 
-# Fails unless the node ends with exit code 0.
+# Fails unless the node exits with code 0.
 stop() {
     kill -TERM "$(<"$HERE/pid")"
     wait "$(<"$HERE/pid")"
@@ -66,7 +66,7 @@ systemctl() {
             stop
             start
             ;;
-        *) echo "systemctl $* is not known here" >&2 && return 1 ;;
+        *) echo "systemctl $* is not supported here" >&2 && return 1 ;;
     esac
 }
 

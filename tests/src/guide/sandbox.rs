@@ -105,7 +105,7 @@ impl GuideSandbox {
     pub fn run(&self, script: &str) -> Result<()> {
         let (path, log) = (self.path().join("script"), self.path().join("script.log"));
         File::create(&path)?.write_all(script.as_bytes())?;
-        let bin_dir = find_program("woad")?.parent().context("a program lies in a folder")?.to_owned();
+        let bin_dir = find_program("woad")?.parent().context("no parent directory")?.to_owned();
         let mut search_path = bin_dir.into_os_string();
         search_path.push(":");
         search_path.push(std::env::var_os("PATH").unwrap_or_default());

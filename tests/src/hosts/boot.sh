@@ -1,6 +1,6 @@
 #!/bin/bash
-# boot.sh NAME FOLDER SHARE: becomes the init of a host whose disk is this machine's, with all changes kept in memory. It runs
-# in namespaces of its own for mounts, processes, names and control groups. SHARE is a folder that all hosts have at /srv.
+# boot.sh NAME DIR SHARE: becomes the init of a host that uses this machine's disk, with all changes kept in memory. It runs
+# in its own mount, PID, UTS and cgroup namespaces. SHARE is a directory that all hosts mount at /srv.
 set -euo pipefail
 name=$1 folder=$2 share=$3
 
@@ -11,7 +11,7 @@ root=$folder/root
 mount -t overlay overlay -o "lowerdir=/,upperdir=$folder/changes/upper,workdir=$folder/changes/work" "$root"
 
 mount -t proc proc "$root/proc"
-# Settings of the kernel are not this host's to change.
+# This host must not change kernel settings.
 mount --bind "$root/proc/sys" "$root/proc/sys"
 mount -o remount,bind,ro "$root/proc/sys"
 mount -t sysfs sysfs "$root/sys"
@@ -37,21 +37,21 @@ mount -t tmpfs tmpfs "$root/dev/shm"
 mkdir -p "$root/srv"
 mount --bind "$share" "$root/srv"
 
-# The hosts can't reach Debian's servers, so only what is named is installed.
+# The hosts cannot reach Debian's servers, so only the specified packages are installed.
 echo 'APT::Install-Recommends "false";' >"$root/etc/apt/apt.conf.d/99-test"
-# Nor do they need the lists of what is there, which apt would read for seconds each time it starts.
+# They do not need the package lists either, which apt takes seconds to read on each start.
 mount -t tmpfs tmpfs "$root/var/lib/apt/lists"
 
-# Packages are installed sooner without flushes and without an index of manual pages.
+# Packages install faster without fsync and without indexing manual pages.
 echo force-unsafe-io >"$root/etc/dpkg/dpkg.cfg.d/test"
 rm -f "$root/var/lib/man-db/auto-update"
 
-# Only what belongs to a host without devices and people.
+# Keep only the units needed on a host without devices or users.
 rm -rf "$root"/etc/systemd/system/*.wants "$root/var/log/journal" "$root/etc/woad" "$root/var/lib/woad"
 for unit in getty.target systemd-logind.service systemd-networkd.service systemd-resolved.service apt-daily.timer; do
     ln -sf /dev/null "$root/etc/systemd/system/$unit"
 done
-# Two hosts with one machine id would take each other's addresses, and journals.
+# Two hosts with the same machine ID would share IP addresses and journals.
 rm -f "$root/etc/machine-id" "$root/var/lib/dbus/machine-id"
 md5sum <<<"$name" | cut -d' ' -f1 >"$root/etc/machine-id"
 echo "$name" >"$root/etc/hostname"

@@ -21,7 +21,7 @@ impl Fixture {
         let message = self
             .run_config(args, text)
             .err()
-            .with_context(|| format!("{args} is not refused: {expected_error}"))?
+            .with_context(|| format!("{args} is not rejected: {expected_error}"))?
             .to_string();
         ensure!(message.contains(expected_error) && !message.contains(SECRET), "{message}");
         Ok(())
@@ -221,8 +221,8 @@ async fn client_can_apply_on_any_node_and_gets_the_same_result_after_a_kill() ->
     for (token, realm) in
         [(&https.obtain_token(&fixture.todo).await?, "main"), (&read_token, "main"), (&write_token, "other")]
     {
-        let refused = apply(token, realm)?.output(TIMEOUT).await.err().context("not refused")?.to_string();
-        ensure!(refused.contains("exit status: 1"), "{refused}");
+        let rejection = apply(token, realm)?.output(TIMEOUT).await.err().context("not rejected")?.to_string();
+        ensure!(rejection.contains("exit status: 1"), "{rejection}");
     }
     fixture.admin_request("GET", "/clients/c00000", &Value::Null).await?.expect_status(404)?;
 
@@ -389,7 +389,7 @@ async fn a_plan_and_a_dry_run_reject_a_policy_that_names_a_missing_group() -> Re
         expected_error,
     )?;
     let file = fixture.write_file("p.cedar", r#"forbid (principal in Group::"nobody", action, resource);"#)?;
-    let dry_run = fixture.woadctl(&format!("app-policy save main todo --dry-run --file {}", file.display()));
+    let dry_run = fixture.woadctl(&format!("app-policy update main todo --dry-run --file {}", file.display()));
     let error = dry_run.err().context("the dry run passes")?.to_string();
     ensure!(error.contains(expected_error), "{error}");
     fixture.cluster.finish().await

@@ -15,11 +15,11 @@ use crate::fixture::{Fixture, TIMEOUT};
 async fn setup_todo_list(nodes: usize) -> Result<(Fixture, String)> {
     let fixture = Fixture::new(nodes).await?;
     for role in ["editor", "admin --includes editor", "reviewer --includes editor"] {
-        fixture.woadctl(&format!("app-role set main todo/{role}"))?;
+        fixture.woadctl(&format!("app-role create main todo/{role}"))?;
     }
     let files = ["cedarschema", "cedar", "json"]
         .map(|extension| format!("--file {}/todo/todo.{extension}", env!("CARGO_MANIFEST_DIR")));
-    fixture.woadctl(&format!("app-policy save main todo {}", files.join(" ")))?;
+    fixture.woadctl(&format!("app-policy update main todo {}", files.join(" ")))?;
     let token = fixture.cluster.nodes[0].https.obtain_token(&fixture.todo).await?;
     Ok((fixture, token))
 }
@@ -97,7 +97,7 @@ async fn authzen_todo_scenario_returns_the_expected_decisions() -> Result<()> {
     search["page"] = json!({ "limit": 1, "token": null });
     while search["page"]["token"] != "" {
         let page = post("search/subject", &search).await?;
-        found.extend(page["results"].as_array().into_iter().flatten().map(|one| one["id"].clone()));
+        found.extend(page["results"].as_array().into_iter().flatten().map(|result| result["id"].clone()));
         search["page"]["token"] = page["page"]["next_token"].clone();
     }
     ensure!(found.len() == 2 && [0, 2].iter().all(|index| found.contains(&json!(users[*index].id))), "{found:?}");

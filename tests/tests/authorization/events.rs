@@ -17,7 +17,7 @@ use crate::fixture::{Fixture, TIMEOUT};
 
 /// Creates a webhook subscription for user events and returns its signing key.
 fn create_webhook(fixture: &Fixture, address: SocketAddr) -> Result<String> {
-    let output = fixture.woadctl(&format!("receiver set main crm --to https://{address}/hook --event user."))?;
+    let output = fixture.woadctl(&format!("subscription create main crm --to https://{address}/hook --event user."))?;
     let key = output.lines().last().context("no key")?.to_owned();
     fixture.cluster.register_secret(&key);
     Ok(key)
@@ -67,7 +67,7 @@ async fn subscriptions_catch_up_in_order_after_an_outage_although_the_leader_is_
     let token = fixture.write_file("token", "t0ken-of-the-service\n")?;
     fixture.cluster.register_secret("t0ken-of-the-service");
     fixture.woadctl(&format!(
-        "receiver set main hr --kind scim --to https://{scim_address}/v2 --group cms --secret-file {}",
+        "subscription create main hr --kind scim --to https://{scim_address}/v2 --group cms --secret-file {}",
         token.display()
     ))?;
     let (count, mut user_ids) = (quick_or_full(9, 300), Vec::new());
@@ -111,7 +111,7 @@ async fn subscriptions_catch_up_in_order_after_an_outage_although_the_leader_is_
     fixture.cluster.nodes[leader].kill().await?;
     fixture.admin_node = fixture.cluster.wait_for_leader(&[(leader + 1) % 3, (leader + 2) % 3]).await?;
     eventually("the service listens", TIMEOUT, async || list_scim_users(&service).await).await?;
-    fixture.woadctl("receiver on main hr")?;
+    fixture.woadctl("subscription enable main hr")?;
     let mut expected: BTreeSet<String> = (0..count).map(|number| format!("\"p{number}\" true")).collect();
     eventually("the service has the members", TIMEOUT, async || {
         list_scim_users(&service).await.filter(|all| *all == expected)
@@ -167,8 +167,8 @@ async fn concurrent_creates_of_one_user_emit_one_event_whose_signature_matches_o
     ensure!(responses.iter().filter(|response| response.status == 201).count() == 1);
     wait_for_subscriptions(&fixture, "nothing waits", |subscription| subscription["behind"] == 0).await?;
     // The previous key also keeps signing for a day.
-    fixture.woadctl(&format!("receiver set main crm --to https://{address}/hook --event user. --new-key"))?;
-    fixture.woadctl("app-role set main todo/éditrice")?;
+    fixture.woadctl("subscription update main crm --new-key")?;
+    fixture.woadctl("app-role create main todo/éditrice")?;
     fixture.woadctl("app-role grant main todo/éditrice --user zoe")?;
     wait_for_subscriptions(&fixture, "nothing waits", |subscription| subscription["behind"] == 0).await?;
     let events = verify_webhooks(&fixture, &hook, &key).await?;

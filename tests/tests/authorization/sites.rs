@@ -1,4 +1,4 @@
-//! Tests with Keystone and Rucio, set up as in `docs/integrations.md`. They need 320 MB of packages, so regular test
+//! Tests with Keystone and Rucio, set up as in `docs/integrate/applications/README.md`. They need 320 MB of packages, so regular test
 //! runs skip them: use `make test-sites`.
 
 use std::path::{Path, PathBuf};
@@ -73,7 +73,7 @@ async fn keystone_admits_the_members_of_a_group() -> Result<()> {
         )
         .await?;
     fixture.external_ca.issue(&["localhost"], fixture.dir.path())?;
-    let guide = include_str!("../../../docs/integrations.md");
+    let guide = include_str!("../../../docs/integrate/applications/openstack.md");
     let rules: Value = serde_json::from_str(
         guide.split("```json").nth(1).and_then(|rest| rest.split("```").next()).context("no rules")?,
     )?;

@@ -45,9 +45,9 @@ async fn token_contains_only_the_roles_for_its_audience() -> Result<()> {
         .expect_status(204)?;
     fixture.woadctl("app-role grant main staff --user mira")?;
     let token = portal.sign_in(&mut browser, &node.https, &mira, "openid").await?.access;
-    let own: Vec<String> = (0..20).map(|role| format!("portal-role-{role:02}")).collect();
+    let portal_roles: Vec<String> = (0..20).map(|role| format!("portal-role-{role:02}")).collect();
     ensure!(
-        decode_claims(&token)?["roles"] == json!(own) && token.len() < NGINX_MAX_HEADER_BYTES / 4,
+        decode_claims(&token)?["roles"] == json!(portal_roles) && token.len() < NGINX_MAX_HEADER_BYTES / 4,
         "{}",
         decode_claims(&token)?
     );
@@ -57,12 +57,12 @@ async fn token_contains_only_the_roles_for_its_audience() -> Result<()> {
         .await?
         .expect_status(200)?;
     let keycloak = decode_claims(&portal.sign_in(&mut browser, &node.https, &mira, "openid").await?.access)?;
-    ensure!(keycloak["resource_access"] == json!({ "portal": { "roles": own } }), "{keycloak}");
+    ensure!(keycloak["resource_access"] == json!({ "portal": { "roles": portal_roles } }), "{keycloak}");
     ensure!(keycloak["realm_access"]["roles"] == json!(["staff"]), "{keycloak}");
 
     let roles = async || anyhow::Ok(node.https.introspect(&fixture.todo, &token).await?.json()?["roles"].take());
-    ensure!(roles().await? == json!(own));
-    fixture.woadctl("app-role withdraw main staff --user mira")?;
+    ensure!(roles().await? == json!(portal_roles));
+    fixture.woadctl("app-role revoke main staff --user mira")?;
     ensure!(roles().await?.as_array().is_none_or(Vec::is_empty));
     fixture.cluster.finish().await
 }

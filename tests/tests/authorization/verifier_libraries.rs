@@ -151,7 +151,8 @@ async fn sign_in_new_user(fixture: &Fixture, portal: &TestApplication, name: &st
 
 /// Checks every way of revoking a token, each performed on the first node.
 async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut VerifierPair) -> Result<()> {
-    let (first, run_woadctl) = (&fixture.cluster.nodes[0], async |words: &str| fixture.woadctl(words).map(drop));
+    let (first, run_woadctl) =
+        (&fixture.cluster.nodes[0], async |command_line: &str| fixture.woadctl(command_line).map(drop));
     let robot = fixture.cluster.create_client(0, &fixture.realm, "robot").await?;
     let (one, other) = (obtain_client_token(fixture, &robot).await?, obtain_client_token(fixture, &robot).await?);
     verifiers
@@ -179,13 +180,9 @@ async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut Verifie
     }
     let revoke = async { first.https.revoke(&portal.client, &mira.refresh).await?.expect_status(200).map(drop) };
     verifiers.assert_revoked_after(&mira.access, "its grant is revoked", revoke).await?;
-    verifiers
-        .assert_revoked_after(&ben.access, "its person is suspended", run_woadctl("user suspend main ben"))
-        .await?;
+    verifiers.assert_revoked_after(&ben.access, "its user is suspended", run_woadctl("user suspend main ben")).await?;
     let zoe = sign_in_new_user(fixture, &portal, "zoe").await?;
-    verifiers
-        .assert_revoked_after(&zoe.access, "its person is erased", run_woadctl("user erase main zoe --yes"))
-        .await?;
+    verifiers.assert_revoked_after(&zoe.access, "its user is erased", run_woadctl("user erase main zoe --yes")).await?;
 
     // Enough revocations that the list is paginated for a verifier that reads all of it.
     let mut extra = Vec::new();

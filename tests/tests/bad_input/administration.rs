@@ -115,7 +115,7 @@ pub(crate) async fn malformed_bodies_and_invalid_values_return_400_and_change_no
         let body = format!("{{\"valid_seconds\":{seconds}}}");
         table.push((format!("a join token for {seconds} s"), "/v1/cluster/join-tokens", body.into(), 400));
     }
-    table.push(("transfer to nobody".to_owned(), "/v1/cluster/transfer", br#"{"to":99}"#.to_vec(), 404));
+    table.push(("transfer to an unknown node".to_owned(), "/v1/cluster/transfer", br#"{"to":99}"#.to_vec(), 404));
     table.push(("transfer to a word".to_owned(), "/v1/cluster/transfer", br#"{"to":"x"}"#.to_vec(), 400));
 
     let before = admin.get_json(REALMS_PATH).await?;

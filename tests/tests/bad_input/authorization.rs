@@ -152,7 +152,7 @@ pub(crate) async fn invalid_requests_redirect_back_with_an_error_and_no_code(fix
         ("age in words", vec![("max_age", "soon")], "invalid_request"),
         ("none and login", vec![("prompt", "none login")], "invalid_request"),
         ("unknown prompt", vec![("prompt", "dance")], "invalid_request"),
-        ("nobody is signed in", vec![("prompt", "none")], "login_required"),
+        ("no user is signed in", vec![("prompt", "none")], "login_required"),
         ("deep claims", vec![("claims", &deep)], "invalid_request"),
         ("quoted scope", vec![("scope", "openid \"x\"")], "invalid_scope"),
         ("signed answer", vec![("response_mode", "form_post.jwt")], "invalid_request"),

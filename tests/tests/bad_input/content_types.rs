@@ -45,7 +45,7 @@ pub(crate) async fn client_that_is_still_sending_receives_the_error_response(fix
     let host = fixture.host();
     for (length, chunks) in [(64, 1), (20_000, 4), (1 << 20, 16)] {
         let mut connection = fixture.connect().await?;
-        let name = format!("{length} bytes that nobody wants");
+        let name = format!("an unexpected body of {length} bytes");
         // The request is sent twice on one connection, which must remain usable.
         for _ in 0..2 {
             let head = format!(

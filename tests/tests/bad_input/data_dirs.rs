@@ -38,11 +38,11 @@ async fn second_process_on_a_data_directory_exits_with_an_explanation() -> Resul
     let first = cluster.node(0)?.data_dir();
     // The spare node has its own ports and socket, but the first node's data directory.
     let config = fs::read_to_string(cluster.node(1)?.config_path())?;
-    let own = cluster.node(1)?.data_dir();
-    let shared = config.replace(&own.display().to_string(), &first.display().to_string());
-    let shared = format!("{shared}[operations]\nsocket = '{}'\n", own.with_extension("sock").display());
+    let own_dir = cluster.node(1)?.data_dir();
+    let shared = config.replace(&own_dir.display().to_string(), &first.display().to_string());
+    let shared = format!("{shared}[operations]\nsocket = '{}'\n", own_dir.with_extension("sock").display());
     fs::write(cluster.node(1)?.config_path(), shared)?;
-    assert_start_fails(cluster.node_mut(1)?, "a folder in use", "another process uses the data folder").await?;
+    assert_start_fails(cluster.node_mut(1)?, "a directory in use", "another process uses the data directory").await?;
     // An identical configuration must fail too.
     fs::copy(cluster.node(0)?.config_path(), cluster.node(1)?.config_path())?;
     cluster.node_mut(1)?.start(None)?;
@@ -58,10 +58,10 @@ async fn node_does_not_start_with_data_of_another_node_or_cluster() -> Result<()
     cluster.node_mut(1)?.terminate().await?;
     cluster.node_mut(2)?.terminate().await?;
     other_cluster.node_mut(0)?.terminate().await?;
-    let (own, neighbour, foreign) =
+    let (own_dir, neighbour, foreign) =
         (cluster.node(2)?.data_dir(), cluster.node(1)?.data_dir(), other_cluster.node(0)?.data_dir());
-    let kept = own.with_extension("kept");
-    replace_path(&own, &kept)?;
+    let saved_dir = own_dir.with_extension("kept");
+    replace_path(&own_dir, &saved_dir)?;
     for (case, source, part) in [
         ("a neighbour's certificate", &neighbour, "peer"),
         ("another cluster's certificate", &foreign, "peer"),
@@ -70,14 +70,14 @@ async fn node_does_not_start_with_data_of_another_node_or_cluster() -> Result<()
         ("a neighbour's database", &neighbour, "db"),
         ("another cluster's database", &foreign, "db"),
     ] {
-        replace_path(&source.join(part), &own.join(part))?;
+        replace_path(&source.join(part), &own_dir.join(part))?;
         assert_start_fails(cluster.node_mut(2)?, case, "mixes nodes").await?;
-        replace_path(&kept.join(part), &own.join(part))?;
+        replace_path(&saved_dir.join(part), &own_dir.join(part))?;
     }
-    fs::remove_file(own.join("member"))?;
-    fs::write(own.join("member"), "nonsense")?;
+    fs::remove_file(own_dir.join("member"))?;
+    fs::write(own_dir.join("member"), "nonsense")?;
     assert_start_fails(cluster.node_mut(2)?, "a name that is none", "malformed").await?;
-    replace_path(&kept.join("member"), &own.join("member"))?;
+    replace_path(&saved_dir.join("member"), &own_dir.join("member"))?;
 
     for index in [1, 2] {
         cluster.node_mut(index)?.start(None)?;

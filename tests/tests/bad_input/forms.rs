@@ -77,7 +77,7 @@ pub(crate) async fn malformed_duplicate_and_oversized_parameters_are_invalid_req
     }
     for (name, path, body) in [
         ("revoke what is unknown", "/revoke", "token=unknown"),
-        ("revoke with a hint nobody knows", "/revoke", "token=unknown&token_type_hint=nonsense"),
+        ("revoke with an unknown hint", "/revoke", "token=unknown&token_type_hint=nonsense"),
     ] {
         let response = fixture.post_raw(path, body.into()).await?;
         fixture.check(

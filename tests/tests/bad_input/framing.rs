@@ -174,7 +174,7 @@ async fn caller_who_sends_no_http_or_an_endless_body_is_disconnected_without_blo
         let _ = tcp.write_all(bytes).await;
         let mut response = Vec::new();
         let read = tokio::time::timeout(Duration::from_secs(5), tcp.read_to_end(&mut response)).await;
-        ensure!(read.is_ok(), "plain bytes at a TLS port are not refused");
+        ensure!(read.is_ok(), "plaintext on a TLS port is not rejected");
         ensure!(!response.starts_with(b"HTTP/1.1 200"), "plain HTTP is answered at a TLS port");
     }
     for _ in 0..20 {

@@ -181,15 +181,15 @@ pub(crate) async fn malformed_json_and_unauthorized_tokens_are_rejected(fixture:
         fixture.check_scim_error(name, &response, status, "");
     }
 
-    let person = scim.create_user("bruno").await?;
+    let test_user = scim.create_user("bruno").await?;
     let application = fixture.register_application("provisioning").await?;
-    let tokens = application.sign_in(&mut fixture.browser(), &https, &person, "openid profile").await?;
+    let tokens = application.sign_in(&mut fixture.browser(), &https, &test_user, "openid profile").await?;
     let client_token = https.obtain_token(&fixture.client).await?;
-    let user = format!("/scim/v2/Users/{}", person.id);
+    let user = format!("/scim/v2/Users/{}", test_user.id);
     for (name, token, status) in [
         ("nobody", "", 401),
         ("nonsense", "nonsense", 401),
-        ("a person", &tokens.access, 403),
+        ("a user", &tokens.access, 403),
         ("a client", &client_token, 403),
     ] {
         for (method, path) in [

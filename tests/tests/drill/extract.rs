@@ -46,7 +46,7 @@ async fn deleted_group_is_restored_with_its_members() -> Result<()> {
         fixture.woadctl_on_backups(&["backup", "extract", "--group", "physics", "--to", &path], &until).await?;
     let report = String::from_utf8_lossy(&output.stderr).into_owned();
     parse_output(&output)?;
-    ensure!(report.contains("2 groups, 1 people") && report.contains("1 members were deleted later"), "{report}");
+    ensure!(report.contains("2 groups, 1 users") && report.contains("1 members were deleted later"), "{report}");
     ensure!(report.lines().any(|line| line.contains("not in the file") && line.contains("given roles")), "{report}");
     ensure!(
         report.lines().any(|line| line.contains("deleted (by") && line.ends_with(": ben (not in the file)")),

@@ -54,10 +54,10 @@ async fn drill_verifies_two_backups_and_the_log_and_leaves_no_files() -> Result<
     fixture.backup_dir = frozen_copy;
 
     let before = read_all_files(&fixture.backup_dir)?;
-    let report = parse_output(&fixture.woadctl_on_backups(&["restore", "drill"], &[]).await?)?;
+    let report = parse_output(&fixture.woadctl_on_backups(&["backup", "drill"], &[]).await?)?;
     ensure!(report["restorable"] == json!(true), "{report:#}");
-    for (what, number) in [("realms", 1), ("people", 3), ("groups", 2), ("memberships", 4), ("clients", 1)] {
-        ensure!(report[what] == json!(number), "{what}: {report:#}");
+    for (kind, number) in [("realms", 1), ("people", 3), ("groups", 2), ("memberships", 4), ("clients", 1)] {
+        ensure!(report[kind] == json!(number), "{kind}: {report:#}");
     }
     let checks = report["checks"].as_array().context("no checks")?;
     ensure!(checks.len() == 5 && checks.iter().all(|check| check["verdict"] == json!("holds")), "{report:#}");
@@ -78,7 +78,7 @@ async fn kept_copy_has_no_backup_schedule_and_interrupted_drill_leaves_no_files(
 
     let copy = fixture.dir.path().join("copy");
     let report = parse_output(
-        &fixture.woadctl_on_backups(&["restore", "drill"], &["--keep", &copy.display().to_string()]).await?,
+        &fixture.woadctl_on_backups(&["backup", "drill"], &["--keep", &copy.display().to_string()]).await?,
     )?;
     let skipped =
         report["checks"].as_array().context("no checks")?.iter().filter(|check| check["verdict"] == "skipped");
@@ -108,7 +108,7 @@ async fn kept_copy_has_no_backup_schedule_and_interrupted_drill_leaves_no_files(
     node.kill().await?;
 
     let source = fixture.source_args();
-    let args: Vec<&str> = ["restore", "drill"].into_iter().chain(source.iter().map(String::as_str)).collect();
+    let args: Vec<&str> = ["backup", "drill"].into_iter().chain(source.iter().map(String::as_str)).collect();
     let has_leftovers = || Some(fs::read_dir(&fixture.temp_dir).ok()?.next().is_some());
     // A killed process can't clean up, so another process does.
     for (signal, code) in [(Signal::INT, Some(1)), (Signal::KILL, None)] {
@@ -119,7 +119,7 @@ async fn kept_copy_has_no_backup_schedule_and_interrupted_drill_leaves_no_files(
             // SIGKILL is sent while the database is being written, SIGINT as soon as the scratch directory exists.
             (code.is_some() || scratch.join("data/restore/point").exists()).then_some(())
         };
-        eventually("a scratch folder is there", RESTORE_TIMEOUT, has_started).await?;
+        eventually("a scratch directory exists", RESTORE_TIMEOUT, has_started).await?;
         let pid = drill.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw).context("it has ended")?;
         kill_process(pid, signal)?;
         ensure!(drill.wait().await?.code() == code);
@@ -141,17 +141,17 @@ async fn drill_fails_and_names_a_damaged_backup() -> Result<()> {
     let middle = content.len() / 2;
     *content.get_mut(middle).context("it is empty")? ^= 1;
     fs::write(&path, content)?;
-    let output = fixture.woadctl_on_backups(&["restore", "drill"], &[]).await?;
+    let output = fixture.woadctl_on_backups(&["backup", "drill"], &[]).await?;
     let stderr = String::from_utf8_lossy(&output.stderr);
     let name = path.file_name().context("no name")?.to_string_lossy();
     ensure!(output.status.code() == Some(1) && stderr.contains(&*name), "{stderr}");
     ensure!(fs::read_dir(&fixture.temp_dir)?.next().is_none(), "a failed drill has left something");
 
     // A time without a time zone is rejected, and the error for a scratch directory that is too small names it.
-    let output = fixture.woadctl_on_backups(&["restore", "drill"], &["--until", "2026-12-18 10:00:04"]).await?;
+    let output = fixture.woadctl_on_backups(&["backup", "drill"], &["--until", "2026-12-18 10:00:04"]).await?;
     let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.code() == Some(1) && stderr.contains("time zone"), "{stderr}");
-    let output = fixture.woadctl_on_backups(&["restore", "drill"], &["--scratch", "/proc"]).await?;
+    let output = fixture.woadctl_on_backups(&["backup", "drill"], &["--scratch", "/proc"]).await?;
     let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.code() == Some(2) && stderr.contains("/proc") && stderr.contains("--scratch"), "{stderr}");
     fixture.cluster.finish().await

@@ -87,8 +87,8 @@ async fn scrubbed_copy_is_anonymous_and_its_users_can_sign_in() -> Result<()> {
     }
     assert_interrupted_restore_cleans_up(&fixture).await?;
 
-    ensure!(match_counts[0] > 0, "the search finds nothing, even where people are");
-    ensure!(match_counts[1] == 0, "{} files tell of people", match_counts[1]);
+    ensure!(match_counts[0] > 0, "the search finds nothing, even in files with user data");
+    ensure!(match_counts[1] == 0, "{} files contain user data", match_counts[1]);
     let bundle: Value = serde_json::from_slice(&fs::read(path_to("scrubbed.json"))?)?;
     let old: Value = serde_json::from_slice(&fs::read(&fixture.bundle)?)?;
     ensure!(

@@ -56,8 +56,12 @@ async fn new_leader_completes_a_group_deletion_that_a_killed_leader_started() ->
     for &index in &survivors {
         let scim = scim.with_endpoint(&fixture.node(index).https);
         ensure!(scim.send(Method::GET, &format!("/Groups/{group}"), None).await?.status == 404, "it is back");
-        let one = scim.send(Method::GET, &format!("/Users/{}", users[0]), None).await?.expect_status(200)?.json()?;
-        ensure!(one.get("groups").and_then(Value::as_array).is_none_or(Vec::is_empty), "a member of nothing: {one}");
+        let fetched_user =
+            scim.send(Method::GET, &format!("/Users/{}", users[0]), None).await?.expect_status(200)?.json()?;
+        ensure!(
+            fetched_user.get("groups").and_then(Value::as_array).is_none_or(Vec::is_empty),
+            "a member of nothing: {fetched_user}"
+        );
     }
     scim.create_group("physics").await.context("its name is free")?;
     let is_finished = async || {

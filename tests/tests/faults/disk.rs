@@ -202,7 +202,7 @@ async fn full_disks_reject_only_growth_and_recover_when_space_is_freed() -> Resu
     ensure!(readiness.body.contains("exhausted"), "{}", readiness.body);
     ensure!(
         try_create_client(cluster.node(two)?, &realm, "one-full").await? == 201,
-        "one full disk of three refuses nothing"
+        "one full disk of three must not block writes"
     );
 
     // With a majority of disks full, every node rejects writes that create records, but still accepts revocations and
@@ -213,7 +213,7 @@ async fn full_disks_reject_only_growth_and_recover_when_space_is_freed() -> Resu
         let name = format!("most-full-{}", attempts.fetch_add(1, std::sync::atomic::Ordering::Relaxed));
         (try_create_client(cluster.node(leader).ok()?, &realm, &name).await.ok()? == 507).then_some(())
     };
-    eventually("growth is refused", TIMEOUT, check).await?;
+    eventually("growth is rejected", TIMEOUT, check).await?;
     cluster.node(leader)?.https.revoke(&client, &token).await?.expect_status(200)?;
     let deleted_path = realm.client_path("one-full");
     cluster.node(two)?.admin.send("DELETE", &deleted_path, "", bytes::Bytes::new()).await?.expect_status(204)?;

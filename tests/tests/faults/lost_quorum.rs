@@ -15,7 +15,7 @@ const REJECTION_DEADLINE: Duration = Duration::from_millis(4_500);
 fn assert_unavailable(operation: &str, response: &HttpResponse, elapsed: Duration) -> Result<()> {
     ensure!(response.status == 503, "{operation}: {} {}", response.status, response.body);
     ensure!(response.header("retry-after").parse::<u64>().is_ok(), "{operation}: no Retry-After");
-    ensure!(elapsed < REJECTION_DEADLINE, "{operation} was refused after {elapsed:?}");
+    ensure!(elapsed < REJECTION_DEADLINE, "{operation} was rejected after {elapsed:?}");
     println!("{operation}: 503 after {elapsed:?}");
     Ok(())
 }

@@ -82,7 +82,7 @@ async fn leader_paused_for_longer_than_an_election_serves_nothing_stale_after_re
         inactive += counts.0;
         failed += counts.1;
     }
-    println!("first revocation {after:?} after the stop; at the woken node {inactive} inactive, {failed} refused");
+    println!("first revocation {after:?} after the stop; at the resumed node {inactive} inactive, {failed} failed");
     ensure!(inactive > 0, "the woken node never answered");
     fixture.cluster.nodes[leader].wait_until_ready().await?;
     fixture.cluster.finish().await

@@ -37,13 +37,14 @@ async fn a_removed_node_can_neither_talk_to_the_others_nor_serve() -> Result<()>
             matches!(outcome, CallOutcome::GrpcStatus(peer::PERMISSION_DENIED) | CallOutcome::Disconnected)
                 .then_some(())
         };
-        eventually("its calls are refused", TIMEOUT, call).await?;
+        eventually("its calls are rejected", TIMEOUT, call).await?;
         let status = fixture.node(index).status().await?;
         let members = status.get("members").and_then(Value::as_array).map_or(0, Vec::len);
         ensure!(members == 2, "{members} members at node {}", index + 1);
     }
-    let unready =
-        async || fixture.node(removed_index).admin.get("/readyz").await.ok().filter(|answer| answer.status == 503);
+    let unready = async || {
+        fixture.node(removed_index).admin.get("/readyz").await.ok().filter(|readiness| readiness.status == 503)
+    };
     eventually("the removed node is unready", TIMEOUT, unready).await?;
 
     let path = format!("/v1/realms/{}/clients", fixture.realm.id);

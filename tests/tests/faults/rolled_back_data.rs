@@ -75,7 +75,7 @@ async fn rolled_back_data_directory_is_rejected_by_the_leader_and_the_node_rejoi
         let readiness = node.admin.get("/readyz").await.ok().filter(|response| response.status == 503)?.json().ok()?;
         readiness.pointer("/checks/data/seen")?.as_str().map(str::to_owned)
     };
-    let message = eventually("the node says that it was refused", TIMEOUT, rejection_reason).await?.0;
+    let message = eventually("the node reports that it was rejected", TIMEOUT, rejection_reason).await?.0;
     ensure!(message.contains("join again"), "{message}");
     let is_behind = async || find_member(fixture.node(leader), id).await.filter(|member| member["behind"] == true);
     eventually("the leader shows that the node is behind", TIMEOUT, is_behind).await?;

@@ -12,9 +12,9 @@ async fn user_stays_signed_in_when_the_leader_that_signed_them_in_is_killed() ->
     let admin = &fixture.node(leader).admin;
     let user = TestUser::create(admin, &fixture.realm, "alice").await?;
     let application = TestApplication::register(admin, &fixture.realm, "portal", ClientType::Confidential).await?;
-    let mut there = Browser::for_node(&fixture.node(leader).https, &fixture.realm.issuer);
-    let tokens = application.sign_in(&mut there, &fixture.node(leader).https, &user, SCOPE).await?;
-    let code = application.obtain_code(&mut there, &user, SCOPE).await?;
+    let mut leader_browser = Browser::for_node(&fixture.node(leader).https, &fixture.realm.issuer);
+    let tokens = application.sign_in(&mut leader_browser, &fixture.node(leader).https, &user, SCOPE).await?;
+    let code = application.obtain_code(&mut leader_browser, &user, SCOPE).await?;
 
     fixture.cluster.node_mut(leader)?.kill().await?;
     let others: Vec<_> = fixture.other_nodes(leader).map(|node| node.https.clone()).collect();
@@ -22,7 +22,7 @@ async fn user_stays_signed_in_when_the_leader_that_signed_them_in_is_killed() ->
     fixture.cluster.wait_for_leader(&other_indices).await?;
     for (one, other) in [(&others[0], &others[1]), (&others[1], &others[0])] {
         let mut browser = Browser::for_node(one, &fixture.realm.issuer);
-        browser.set_cookie("__Host-woad", there.cookie("__Host-woad"));
+        browser.set_cookie("__Host-woad", leader_browser.cookie("__Host-woad"));
         let page = browser.open(&application.authorization_url(SCOPE, &[("prompt", "none")])).await?;
         ensure!(!page.parameter("code").is_empty(), "not signed in: {page:?}");
         let again = TokenSet::from_response(application.redeem_code(other, &page.parameter("code")).await?)?;

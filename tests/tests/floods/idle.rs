@@ -28,7 +28,7 @@ async fn five_thousand_idle_connections_do_not_block_https_clients() -> Result<(
     let endpoint = fixture.target().https.clone();
 
     // The flood uses the same IP address as our own client, whose new connections evict those of the flood.
-    let one = open_idle_connections(CONNECTIONS, |_| [127, 0, 0, 1].into(), target_address).await?;
+    let single_source = open_idle_connections(CONNECTIONS, |_| [127, 0, 0, 1].into(), target_address).await?;
     let fresh = [("listener", "https"), ("reason", "fresh")];
     fixture.wait_for_metric("the flood replaces itself", "woad_connections_closed_total", &fresh, 3_900.0).await?;
     let held = async |max: f64| fixture.metric("woad_connections_open", &https).await.ok().filter(|open| *open <= max);
@@ -48,7 +48,7 @@ async fn five_thousand_idle_connections_do_not_block_https_clients() -> Result<(
     for _ in 0..20 {
         endpoint.obtain_token(&fixture.client).await?;
     }
-    drop((one, many));
+    drop((single_source, many));
     fixture.finish().await
 }
 

@@ -67,7 +67,7 @@ async fn two_hundred_concurrent_logins_do_not_slow_down_introspection() -> Resul
     let name = "woad_password_hashes_total";
     let computed = fixture.metric(name, &[("outcome", "computed")]).await?;
     let rejected = fixture.metric(name, &[("outcome", "refused")]).await?;
-    println!("{computed} hashes computed, {rejected} refused");
+    println!("{computed} hashes computed, {rejected} rejected");
     ensure!(
         statuses.keys().all(|status| matches!(status, 0 | 200 | 303 | 400 | 401 | 403 | 429 | 503)),
         "{statuses:?}"

@@ -14,7 +14,20 @@ use woad_tests::guide::{GuideSandbox, block, read_page};
 /// A search path that does not contain the Woad binaries.
 const PATH: &str = "/usr/bin:/bin";
 /// The pages whose command blocks are run, in this order.
-const GUIDES: [&str; 4] = ["README.md", "docs/demo.md", "docs/people.md", "docs/joining.md"];
+const GUIDES: [&str; 12] = [
+    "README.md",
+    "docs/get-started/demo.md",
+    "docs/administer/roles.md",
+    "docs/integrate/scim.md",
+    "docs/administer/groups.md",
+    "docs/administer/authentication.md",
+    "docs/administer/scope-policies.md",
+    "docs/administer/users.md",
+    "docs/administer/console.md",
+    "docs/administer/registration.md",
+    "docs/administer/aup.md",
+    "docs/administer/lifecycle.md",
+];
 
 /// The running demo. Dropping it stops the demo and its nodes, however the test ends.
 struct DemoProcess(Child);
@@ -97,7 +110,7 @@ fn demo_suggests_commands_supports_the_guides_and_cleans_up() -> Result<()> {
     run_shell(&format!(". {env_file}\n. \"$WOAD_VOMS_DIR/env\"\nwoadctl voms check {check}"))?;
     run_guides(&stage).with_context(|| format!("the demo said:\n{banner}"))?;
     run_shell(&format!("kill -9 {}", find_line_after(&banner, "kill -9 ")?))?;
-    let exited = read_until("has ended")?;
+    let exited = read_until("has exited")?;
     let number = find_line_after(&exited, "Node ")?.split(' ').next().unwrap_or_default();
     // The cluster reports the node under the same number.
     run_shell(&format!(". {env_file}\nwoadctl cluster status | grep '^{number} '"))?;

@@ -207,7 +207,7 @@ async fn user_moved_to_an_endpoint_by_name_keeps_their_tokens() -> Result<()> {
     let tokens = fixture.sign_in("ben").await?;
     let settings = json!({ "endpoint": format!("{}/people", service.origin), "certificate": fixture.ca.pem() });
     fixture.create_source("old", "endpoint", &settings).await?;
-    fixture.woadctl("idm move --user ben --to old --yes")?;
+    fixture.woadctl("source move --user ben --to old --yes")?;
     service.set_response("/people?ben", 200, merge(&endpoint_response("atlas"), &json!({ "id": 17 })));
     ensure!(token_groups(&fixture.refresh(&tokens).await?)? == "/old /old/atlas");
     fixture.cluster.finish().await

@@ -139,7 +139,9 @@ async fn directory_outage_causes_no_lockout_and_cached_data_is_used_as_configure
     ensure!(token_groups(&tokens)?.contains("/lab/cms"));
     fixture.update_source("lab", &json!({ "keep_for": "0" })).await?;
     fixture.portal.refresh(fixture.endpoint(), &tokens.refresh).await?.expect_status(503)?;
-    ensure!(fixture.sync("lab").await?["suspended"] == 0 && fixture.woadctl("idm list")?.contains("could not be read"));
+    ensure!(
+        fixture.sync("lab").await?["suspended"] == 0 && fixture.woadctl("source list")?.contains("could not be read")
+    );
 
     slapd.restart().await?;
     fixture.update_source("lab", &json!({ "keep_for": "1h" })).await?;
@@ -207,12 +209,12 @@ async fn settings_are_tested_before_saving_and_can_be_previewed_on_a_real_user()
         ensure!(response.body.contains(cause), "{}", response.body);
     }
     fixture.call("GET", "/identity-managers/new-one", &Value::Null).await?.expect_status(404)?;
-    ensure!(fixture.woadctl("idm test lab")?.contains("people  2"));
+    ensure!(fixture.woadctl("source test lab")?.contains("users   2"));
     let output = fixture
-        .woadctl("idm preview lab --person alice --groups-exclude atlas|production --attributes surname=sn|upper")?;
+        .woadctl("source preview lab --user alice --groups-exclude atlas|production --attributes surname=sn|upper")?;
     ensure!(output.contains("lab lab/cms") && output.contains("ALICE") && !output.contains("lab/atlas"), "{output}");
     ensure!(fixture.get_user("alice").await.is_err(), "a preview has written something");
-    let output = fixture.woadctl("idm show lab")?;
+    let output = fixture.woadctl("source show lab")?;
     ensure!(output.contains("(set)") && !output.contains(Slapd::BIND_PASSWORD), "{output}");
     fixture.cluster.finish().await
 }
@@ -232,16 +234,16 @@ async fn users_keep_their_sub_when_moved_between_identity_sources() -> Result<()
     ensure!(fixture.failed_login_status("alice", password).await? == 403, "an equal name has opened a local account");
     let tokens = fixture.sign_in("alice").await?;
 
-    fixture.woadctl("idm move --user alice --to lab --yes")?;
+    fixture.woadctl("source move --user alice --to lab --yes")?;
     ensure!(fixture.failed_login_status("alice", PASSWORD).await? == 403, "the old password still counts");
     let mut browser = fixture.browser();
     let page = fixture.log_in(&mut browser, "alice", password).await?;
     ensure!(decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.access)?["sub"] == local.id);
     ensure!(token_groups(&fixture.refresh(&tokens).await?)?.contains("/lab/cms"));
 
-    ensure!(fixture.woadctl("idm delete lab --yes").is_err());
-    fixture.woadctl("idm move --from lab --to local --yes")?;
-    fixture.woadctl("idm delete lab --yes")?;
+    ensure!(fixture.woadctl("source delete lab --yes").is_err());
+    fixture.woadctl("source move --from lab --to local --yes")?;
+    fixture.woadctl("source delete lab --yes")?;
     ensure!(decode_claims(&fixture.refresh(&fixture.refresh(&tokens).await?).await?.access)?["sub"] == local.id);
     fixture.cluster.finish().await
 }

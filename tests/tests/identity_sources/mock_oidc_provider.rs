@@ -65,7 +65,7 @@ impl MockState {
         let RecordedRequest { path, parameters, .. } = recorded;
         if let Some((challenge, tokens)) = parameters.get("code").and_then(|code| self.codes.remove(code)) {
             let actual_challenge =
-                parameters.get("code_verifier").map(|it| BASE64.encode(digest(&SHA256, it.as_bytes())));
+                parameters.get("code_verifier").map(|verifier| BASE64.encode(digest(&SHA256, verifier.as_bytes())));
             return if actual_challenge == Some(challenge) {
                 (200, tokens)
             } else {

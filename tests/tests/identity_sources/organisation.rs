@@ -138,7 +138,7 @@ async fn users_of_slapd_active_directory_and_another_woad_sign_in_with_chromium(
     let all = [token_groups(&alice)?, token_groups(&jo)?, token_groups(&mira)?];
     ensure!(all == ["/lab /lab/atlas /lab/cms", "/ad /ad/atlas /ad/cms", "/institute /institute/lhcb"], "{all:?}");
 
-    fixture.woadctl("idm update lab --max-age 0")?;
+    fixture.woadctl("source update lab --max-age 0")?;
     slapd.modify(&format!(
         "dn: cn=cms,dc=lab\nchangetype: modify\ndelete: member\nmember: {}\n",
         Slapd::user_dn("alice")

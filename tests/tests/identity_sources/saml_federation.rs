@@ -69,7 +69,7 @@ impl FederationFixture {
 
     /// Waits until the IdP can be selected or, if `expected` is false, no longer can.
     async fn wait_until_selectable(&self, idp: usize, expected: bool) -> Result<()> {
-        eventually("the institute is offered, or not", PATIENCE, async || {
+        eventually("the identity provider is listed or hidden as expected", PATIENCE, async || {
             (self.can_select(idp).await.ok()? == expected).then_some(())
         })
         .await
@@ -120,7 +120,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
     ensure!(report["created"] == 2 * half && report["fault"] == "", "{report}");
     ensure!(page_contains(&fixture.browser().open("/login/with/fed").await?, "Type a few letters"));
     let extra = (read_memory_kib(node.process_id()?, "VmHWM")? - before) / 1024;
-    println!("{} institutes in {} MiB of metadata: {extra} MiB more memory", 2 * half, (2 * first.len()) >> 20);
+    println!("{} identity providers in {} MiB of metadata: {extra} MiB more memory", 2 * half, (2 * first.len()) >> 20);
     ensure!(extra <= 100);
 
     // Scheduled loads, which find nothing new.
@@ -156,7 +156,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
         );
         ensure!(federation.can_select(7).await? && federation.can_select(2 * half - 1).await?);
     }
-    ensure!(fixture.woadctl("idm list")?.contains("its metadata could not be loaded"));
+    ensure!(fixture.woadctl("source list")?.contains("its metadata could not be loaded"));
     eventually("the alarm", PATIENCE, async || {
         (federation.sum_metric(0, &["woad_identity_manager_warnings"]).await.ok()? == 1).then_some(())
     })
@@ -170,7 +170,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_
     federation.server.put("/all", saml::federation_metadata(&federation.signer, entities, DAY)?);
     let report = fixture.sync("fed").await?;
     ensure!(report["changed"] == 1 && report["removed"] == half - 2 && report["left_out"] == 1, "{report}");
-    ensure!(!federation.can_select(3).await? && !fixture.woadctl("idm list")?.contains("could not"));
+    ensure!(!federation.can_select(3).await? && !fixture.woadctl("source list")?.contains("could not"));
     federation.fixture.cluster.finish().await
 }
 
@@ -276,7 +276,7 @@ async fn idps_load_by_mdq_survive_a_leader_restart_and_expire_with_their_metadat
     federation.wait_until_selectable(5, false).await?;
     federation.wait_until_selectable(4, true).await?;
     let warns = async || {
-        federation.fixture.woadctl("idm list").ok()?.contains("its metadata could not be loaded").then_some(())
+        federation.fixture.woadctl("source list").ok()?.contains("its metadata could not be loaded").then_some(())
     };
     eventually("the list reports the expired metadata", PATIENCE, warns).await?;
     federation.fixture.cluster.finish().await

@@ -102,7 +102,7 @@ async fn users_are_matched_by_any_persistent_identifier_they_have_had() -> Resul
     }
     let node = fixture.cluster.node(0)?;
     let logged = async || (node.log().matches("AmbiguousIdentifiersEvent").count() >= 2).then_some(());
-    eventually("both refusals are in the log", PATIENCE, logged).await?;
+    eventually("both denials are in the log", PATIENCE, logged).await?;
     ensure!(
         page_contains(&log_in_at_idp(&fixture, uni, &[("mail", "who@u0.example")]).await?.1, "lasting identifier"),
         "a transient name counts"

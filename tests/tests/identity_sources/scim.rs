@@ -12,7 +12,7 @@ use crate::oidc_provider::has_session;
 
 /// Creates a SCIM key for the identity source `hr`.
 fn create_key(fixture: &Fixture) -> Result<Value> {
-    let created: Value = fixture.woadctl("idm key create hr -o json")?.parse()?;
+    let created: Value = fixture.woadctl("source key create hr -o json")?.parse()?;
     fixture.cluster.register_secret(as_text(&created["key"]));
     Ok(created)
 }
@@ -29,7 +29,7 @@ async fn scim2_test_passes_at_a_source_endpoint_and_sees_no_other_users() -> Res
     let fixture = Fixture::new(1).await?;
     TestUser::create(fixture.admin(), &fixture.realm, "local-alice").await?;
     fixture.woadctl("group create local-atlas")?;
-    fixture.woadctl("idm create hr --preset scim")?;
+    fixture.woadctl("source create hr --preset scim")?;
     let (key, ca_file) = (create_key(&fixture)?, NamedTempFile::new()?);
     std::fs::write(&ca_file, fixture.cluster.ca.pem())?;
     let scim2 = ExternalProgram::new(&python.with_file_name("scim2"))
@@ -50,7 +50,10 @@ async fn user_deactivated_by_scim_in_any_syntax_has_no_active_token_on_any_node(
     let fixture = Fixture::new(3).await?;
     let provider = MockProvider::start_as_source(&fixture, "hr", "okta", &json!({ "scim": "true" })).await?;
     let (key, grace) = (create_key(&fixture)?, json!({ "sub": "00u1", "preferred_username": "chosen" }));
-    ensure!(!has_session(&provider.log_in(&fixture, "hr", &grace).await?.0), "somebody whom SCIM has not sent came in");
+    ensure!(
+        !has_session(&provider.log_in(&fixture, "hr", &grace).await?.0),
+        "a user who was not provisioned by SCIM signed in"
+    );
     let mut body = ScimClient::user_body("grace");
     body["externalId"] = "00u1".into();
     let id = send(&fixture, &key, (Method::POST, "/Users"), &body).await?.expect_status(201)?.json()?["id"].clone();
@@ -74,7 +77,7 @@ async fn user_deactivated_by_scim_in_any_syntax_has_no_active_token_on_any_node(
         "a password that the provider made up counts"
     );
 
-    fixture.woadctl(&format!("idm key delete hr {} --yes", as_text(&key["id"])))?;
+    fixture.woadctl(&format!("source key delete hr {} --yes", as_text(&key["id"])))?;
     patch(json!({ "op": "replace", "path": "active", "value": true })).await?.expect_status(401)?;
     fixture.cluster.finish().await
 }

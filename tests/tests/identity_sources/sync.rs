@@ -42,7 +42,7 @@ async fn sync_continues_when_the_leader_is_killed_and_creates_no_duplicates() ->
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     fixture.node_index = (leader + 1) % 3;
     fixture.update_source("lab", &json!({ "sync_every": "1h" })).await?;
-    eventually("the first people are there", PATIENCE, async || fixture.get_user(&user_name(8)).await.ok()).await?;
+    eventually("the first users are synced", PATIENCE, async || fixture.get_user(&user_name(8)).await.ok()).await?;
     fixture.cluster.node_mut(leader)?.kill().await?;
 
     let report = fixture.wait_for_report("lab", |sync| !sync["last"].is_null()).await?;
@@ -78,7 +78,7 @@ async fn few_missing_users_are_suspended_but_many_need_confirmation() -> Result<
         return skip_test("slapd or ldap-utils is not installed");
     }
     let (fixture, slapd) = Fixture::with_directory(1, &users_ldif(20), &json!({})).await?;
-    let dry_run = fixture.woadctl("idm sync lab --dry-run -o json")?.parse::<Value>()?;
+    let dry_run = fixture.woadctl("source sync lab --dry-run -o json")?.parse::<Value>()?;
     ensure!(dry_run["created"] == 20 && fixture.get_user(&user_name(0)).await.is_err(), "{dry_run}");
     let tokens = fixture.sign_in(&user_name(0)).await?;
     slapd.modify(&format!("dn: {}\nchangetype: delete\n", Slapd::user_dn(&user_name(0))))?;
@@ -88,8 +88,8 @@ async fn few_missing_users_are_suspended_but_many_need_confirmation() -> Result<
     slapd.modify(&format!("dn: {}\nchangetype: delete\n", Slapd::user_dn(&user_name(1))))?;
     let report = fixture.sync("lab").await?;
     ensure!(report["waiting"] == 11 && report["suspended"] == 0, "{report}");
-    ensure!(fixture.woadctl("idm list")?.contains("--suspend-up-to 11"));
-    ensure!(fixture.woadctl("idm sync lab --suspend-up-to 11 -o json")?.parse::<Value>()?["suspended"] == 11);
+    ensure!(fixture.woadctl("source list")?.contains("--suspend-up-to 11"));
+    ensure!(fixture.woadctl("source sync lab --suspend-up-to 11 -o json")?.parse::<Value>()?["suspended"] == 11);
 
     fixture.update_source("lab", &json!({ "filter": "(objectClass=inetOrgPerson)" })).await?;
     ensure!(

@@ -26,7 +26,7 @@ async fn comparison_finds_exactly_the_planted_differences() -> Result<()> {
     new.write_file("secret", storage_client().secret)?;
     new.write_file("ca.pem", [old.cluster.ca.pem(), new.cluster.ca.pem()].concat())?;
     let compare = format!(
-        "rehearse --realm main --old {} --new {} --requests access.log --client-id storage --client-secret-file secret --server-ca-file ca.pem",
+        "compare --realm main --old {} --new {} --requests access.log --client-id storage --client-secret-file secret --server-ca-file ca.pem",
         old.origin(),
         new.origin()
     );

@@ -139,7 +139,7 @@ impl Fixture {
 
     pub(crate) fn write_file(&self, name: &str, content: impl AsRef<[u8]>) -> Result<()> {
         let path = self.dir.path().join(name);
-        fs::create_dir_all(path.parent().context("no folder")?)?;
+        fs::create_dir_all(path.parent().context("no directory")?)?;
         Ok(fs::write(path, content)?)
     }
 

@@ -1,4 +1,4 @@
-//! Checks that `docs/from-indigo.md` works as written.
+//! Checks that `docs/operate/migrate/indigo.md` works as written.
 
 use std::fs;
 
@@ -21,6 +21,6 @@ async fn migration_guide_works_as_written() -> Result<()> {
     fs::write(stage.path().join("keystore.jwks"), read_keystore()?)?;
     fs::write(stage.path().join("totp.password"), TOTP_PASSWORD)?;
     let mut blocks = cluster_setup_blocks()?;
-    blocks.extend(block::parse(&read_page("docs/from-indigo.md")?)?);
+    blocks.extend(block::parse(&read_page("docs/operate/migrate/indigo.md")?)?);
     stage.run(&script::render_for_hosts(&stage, &blocks)?)
 }

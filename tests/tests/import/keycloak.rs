@@ -35,7 +35,7 @@ async fn client_that_knows_only_keycloak_urls_signs_a_user_in() -> Result<()> {
     let report = fixture.import(IMPORT_ARGS).await?;
     report.assert_only_lines("not carried", &["clients, wiki"])?;
     report.assert_line("altered", &["clients, app", "https://app.example.org/any/*"])?;
-    assert!(report.stderr.contains("people 7"), "it counts before it writes: {}", report.stderr);
+    assert!(report.stderr.contains("users 7"), "it counts before it writes: {}", report.stderr);
     let (endpoint, app) = (
         fixture.endpoint(),
         TestApplication::from_client(client("app", SECRET), REDIRECT_URI, ClientType::Confidential),

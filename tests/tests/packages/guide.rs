@@ -22,7 +22,7 @@ set -a
 "#;
 
 async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
-    let guide = read_page("docs/first-cluster.md")?;
+    let guide = read_page("docs/get-started/first-cluster.md")?;
     let blocks = block::parse(&guide)?;
     ensure!(blocks.len() > 10, "the guide has lost its blocks");
     let name = find_package(".deb")?;

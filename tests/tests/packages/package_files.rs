@@ -8,7 +8,8 @@ use woad_tests::find_program;
 
 /// Returns the directory of the packages built from the binaries under test.
 pub(crate) fn packages_dir() -> Result<PathBuf> {
-    let default_dir = || Ok::<_, anyhow::Error>(find_program("woad")?.parent().context("a folder")?.join("packages"));
+    let default_dir =
+        || Ok::<_, anyhow::Error>(find_program("woad")?.parent().context("no directory")?.join("packages"));
     std::env::var_os("WOAD_PACKAGES").map_or_else(default_dir, |dir| Ok(PathBuf::from(dir)))
 }
 

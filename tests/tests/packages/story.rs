@@ -140,7 +140,7 @@ async fn upgrade(hosts: &HostNetwork) -> Result<()> {
     };
     let watch = hosts.host(second)?.admin();
     hosts.host(first)?.run(SUSPEND_RESTART)?;
-    let running = hosts.host(second)?.spawn("woadctl upgrade run --yes --patience 6s")?;
+    let running = hosts.host(second)?.spawn("woadctl upgrade run --yes --timeout 6s")?;
     let is_suspended = async || hosts.host(first).ok()?.run(IS_SUSPENDED).ok();
     eventually("the first node restarts", Duration::from_secs(30), is_suspended).await?;
     hosts.host(usize::try_from(leader)?)?.run("systemctl kill --signal STOP woad")?;

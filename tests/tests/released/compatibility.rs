@@ -41,8 +41,8 @@ pub(crate) fn check_compatible(current: &Value, previous: &Value, path: &str) ->
         }
         (Value::Array(current), Value::Array(previous)) => {
             for (index, previous) in previous.iter().enumerate() {
-                let kept = current.iter().any(|current| check_compatible(current, previous, path).is_ok());
-                if !kept {
+                let is_compatible = current.iter().any(|current| check_compatible(current, previous, path).is_ok());
+                if !is_compatible {
                     // Comparing with the item at the same position gives the most useful error.
                     let path = format!("{path}/{index}");
                     let Some(current) = current.get(index) else { bail!("{path} is gone: {previous}") };

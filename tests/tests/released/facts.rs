@@ -73,7 +73,7 @@ impl ReleaseFacts {
             let carol = self.user(suspended.as_str().context("a name")?)?;
             let mut browser = Browser::for_node(target, issuer.trim_end_matches('/'));
             let page = application.run_authorization_flow(&mut browser, &carol, "openid").await?;
-            ensure!(page.has_input("password"), "a suspended person signed in");
+            ensure!(page.has_input("password"), "a suspended user signed in");
         }
         let revoked = application.refresh(target, &self.get_string("/revoked_refresh_token_of_bob")?).await?;
         ensure!(revoked.error() == "invalid_grant", "a revoked refresh token works again: {revoked:?}");

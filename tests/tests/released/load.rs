@@ -137,7 +137,7 @@ impl LoadCaller {
                 return;
             }
             let result = if number % 2 == 0 {
-                self.create_user(caller, &format!("p{caller}-{number}")).await.context("a new person")
+                self.create_user(caller, &format!("p{caller}-{number}")).await.context("a new user")
             } else {
                 self.exercise_token(caller).await.context("a token")
             };
@@ -208,7 +208,7 @@ impl LoadGenerator {
             scim.send(Method::GET, &format!("/Users/{id}"), None)
                 .await?
                 .expect_status(200)
-                .context("a person is lost")?;
+                .context("a user is lost")?;
         }
         for (number, token) in results.revoked.iter().enumerate() {
             let response = self.caller.endpoint(number)?.introspect(&self.caller.client, token).await?;

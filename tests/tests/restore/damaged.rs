@@ -71,7 +71,7 @@ impl StoppedNode<'_> {
         ensure!(!output.status.success(), "{case}: restored all the same: {text}");
         ensure!(fragments.iter().all(|word| text.contains(word)), "{case}: {fragments:?} expected: {text}");
         ensure!(!text.contains("panicked"), "{case}: {text}");
-        ensure!(read_dir_contents(&self.node.data_dir())? == self.before, "{case}: the data folder was changed");
+        ensure!(read_dir_contents(&self.node.data_dir())? == self.before, "{case}: the data directory was changed");
         Ok(())
     }
 }
@@ -186,7 +186,7 @@ async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_open
     }
     let running = restore(node, from, &bundle, &[])?;
     ensure!(
-        combined_output(&running).contains("another process uses the data folder"),
+        combined_output(&running).contains("another process uses the data directory"),
         "{}",
         combined_output(&running)
     );

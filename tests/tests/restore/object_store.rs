@@ -76,7 +76,7 @@ async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_fo
     cluster.hide_info_logs();
 
     // The first upload is cut off, and the node is killed.
-    store.fault(Some(fail_before_manifest));
+    store.set_fault(Some(fail_before_manifest));
     let schedule = [format!("backup.to={TARGET}"), format!("backup.credentials_file={path}")];
     let settings = ["settings", "set", &schedule[0], &schedule[1], "backup.ship_log=1s", "backup.log_cap=1MiB"];
     woadctl_ok(cluster.node(0)?, &settings).await?;
@@ -84,7 +84,7 @@ async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_fo
     cluster.node_mut(0)?.kill().await?;
     let cut_off = store.objects.lock().unwrap().clone();
     ensure!(cut_off.keys().any(|name| name.contains("/full/")), "nothing was written: {:?}", cut_off.keys());
-    store.fault(None);
+    store.set_fault(None);
     cluster.node_mut(0)?.start(None)?;
     cluster.node_mut(0)?.wait_until_ready().await?;
     let node = cluster.node(0)?;
@@ -93,7 +93,7 @@ async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_fo
     woadctl_ok(node, &[&["backup", "verify", "--from"], target.as_slice()].concat()).await?;
 
     // The keys are replaced, and the file is world-readable for a while. Neither requires a restart.
-    store.fault(Some(require_new_keys));
+    store.set_fault(Some(require_new_keys));
     create_client(node, &realm, "new-keys").await?;
     wait_for_log(node, "InvalidAccessKeyId").await?;
     write_keys(&keys, &store, "second")?;
@@ -105,13 +105,13 @@ async fn schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_fo
     let saved = wait_until_saved(node, &target).await?;
 
     // The store stays down until the log can no longer be retained.
-    store.fault(Some(fail_all_requests));
+    store.set_fault(Some(fail_all_requests));
     // Import enough to take a few seconds: entries that arrive between two checks of the log can only be purged
     // together.
     import_users(node, &realm, dir.path(), 12_000).await?;
     let poll = async || node.status_number("purged").await.ok().filter(|purged| *purged > saved + 1);
     let (purged, _) = eventually("the log is purged although it was not saved", TIMEOUT, poll).await?;
-    store.fault(None);
+    store.set_fault(None);
     let all = wait_for_new_backup(node, &target, first.len()).await?;
     println!("the log after entry {saved} is lost, up to {purged} at least; backups: {all:?}");
 

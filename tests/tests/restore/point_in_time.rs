@@ -161,7 +161,7 @@ async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_dele
     cluster.register_secret(&secret);
     for number in 0..SUSPENDED_USERS {
         let found = node.admin.get_json(&format!("/v1/realms/{}/users?name=p{number}", realm.id)).await?;
-        let id = found.pointer("/users/0/id").and_then(Value::as_str).context("no such person")?.to_owned();
+        let id = found.pointer("/users/0/id").and_then(Value::as_str).context("no such user")?.to_owned();
         scim.set_active(&TestUser { id, ..before.user.clone() }, false).await?;
     }
     let late_token = node.https.obtain_token(client).await?;

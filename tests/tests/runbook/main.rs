@@ -1,5 +1,5 @@
-//! Executes the runbook. Each section of `docs/runbook.md` runs against a three-node cluster created by the blocks of
-//! `docs/by-hand.md`, with 127.0.0.1 to 127.0.0.3 standing in for the hosts. A block that is hidden from readers
+//! Executes the runbook. Each section of `docs/operate/runbook.md` runs against a three-node cluster created by the blocks of
+//! `docs/operate/manual-install.md`, with 127.0.0.1 to 127.0.0.3 standing in for the hosts. A block that is hidden from readers
 //! (`<!-- test on=HOST`) causes the incident that the section describes.
 
 mod ask_for_help;
@@ -19,7 +19,7 @@ fn run_section(heading: &str) -> Result<()> {
     if !has_required_tools(&[])? {
         return Ok(());
     }
-    let blocks = parse(&extract_section(&read_page("docs/runbook.md")?, heading)?)?;
+    let blocks = parse(&extract_section(&read_page("docs/operate/runbook.md")?, heading)?)?;
     ensure!(!blocks.is_empty(), "{heading} has no block to run");
     let stage = GuideSandbox::new()?;
     let all: Vec<CommandBlock> = cluster_setup_blocks()?.into_iter().chain(blocks).collect();

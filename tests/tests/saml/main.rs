@@ -95,7 +95,7 @@ impl Fixture {
     fn assert_rejected(&self, response: impl AsRef<[u8]>, message: &str) -> Result<()> {
         match self.verify(response)? {
             Err(error) if error.to_string().contains(message) => Ok(()),
-            other => bail!("not refused with \"{message}\": {other:?}"),
+            other => bail!("not rejected with \"{message}\": {other:?}"),
         }
     }
 }

@@ -59,7 +59,7 @@ async fn administrator_works_by_keyboard_with_chromium_while_the_leader_is_kille
     cluster.node_mut(leader)?.wait_until_ready().await?;
 
     let results = call_admin(&admin, "GET", &format!("{realm_path}/users?search=vogt"), &Value::Null).await?;
-    let zoe = results.pointer("/users/0").context("nobody was added")?;
+    let zoe = results.pointer("/users/0").context("no user was added")?;
     ensure!(zoe["active"] == true, "still suspended: {zoe}");
     let members = call_admin(&admin, "GET", &format!("{realm_path}/groups/name:reactor/members"), &Value::Null).await?;
     ensure!(members.to_string().contains(zoe["id"].as_str().context("no id")?), "not in the group: {members}");

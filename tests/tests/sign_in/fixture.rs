@@ -95,7 +95,7 @@ impl Fixture {
     /// Asserts that the claims describe the fixture's user.
     pub(crate) fn assert_user_claims(&self, claims: &Value) -> Result<()> {
         let sub = claims.get("sub").and_then(Value::as_str).context("no sub")?;
-        ensure!(sub == self.user.id, "another person: {claims}");
+        ensure!(sub == self.user.id, "a different user: {claims}");
         ensure!(claims.get("preferred_username") == Some(&json!(self.user.user_name)), "another name: {claims}");
         ensure!(claims.get("email") == Some(&json!("alice@example.org")), "another address: {claims}");
         Ok(())

@@ -75,11 +75,14 @@ async fn check_jwt_client_authentication(fixture: &Fixture, script: ExternalProg
     Ok(())
 }
 
-/// Runs the example from `docs/applications.md` in the given language, saved as the file `name`. It must accept only
+/// Runs the example from `docs/integrate/token-validation.md` in the given language, saved as the file `name`. It must accept only
 /// the one token that is meant for this API and has the scope.
 async fn check_api_example(fixture: &Fixture, language: &str, name: &str, script: ExternalProgram) -> Result<()> {
     const API: &str = "https://api.example.org";
-    let section = block::extract_section(&read_page("docs/applications.md")?, "## Your API checks a token")?;
+    let section = block::extract_section(
+        &read_page("docs/integrate/token-validation.md")?,
+        "## Validate tokens with a JWT library",
+    )?;
     let example = block::extract_example(&section, language)?.replace("https://iam.example.org", &fixture.realm.issuer);
     fs::write(fixture.dir.path().join(name), example)?;
 

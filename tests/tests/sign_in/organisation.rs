@@ -51,11 +51,11 @@ pub(crate) async fn wait_for_emailed_link(sink: &SmtpSink, to: &str, path: &str)
 }
 
 /// Submits a registration request and confirms the email address.
-async fn submit_registration(mut browser: Browser, given: &str, sink: &SmtpSink) -> Result<()> {
-    let user_name = given.to_lowercase();
+async fn submit_registration(mut browser: Browser, given_name: &str, sink: &SmtpSink) -> Result<()> {
+    let user_name = given_name.to_lowercase();
     let email = &format!("{user_name}@example.org");
     let mut form = browser.open("/start-registration").await?.form("given_name")?;
-    let fields = [("given_name", given), ("family_name", "Lind"), ("email", email), ("username", &user_name)];
+    let fields = [("given_name", given_name), ("family_name", "Lind"), ("email", email), ("username", &user_name)];
     for (name, value) in fields.into_iter().chain([("notes", "I count fish with Ben.")]) {
         form = form.with(name, value);
     }
@@ -84,25 +84,25 @@ impl Organisation {
                 {
                     create("groups", json!({"full_name": name, "description": description})).await?;
                 }
-                let person = async |name: &str, group: &str| {
-                    let person = TestUser::create(admin, realm, name).await?;
+                let create_user = async |name: &str, group: &str| {
+                    let user = TestUser::create(admin, realm, name).await?;
                     call_admin(
                         admin,
                         "PUT",
-                        &format!("{realm_path}/groups/name:{group}/members/{}", person.id),
+                        &format!("{realm_path}/groups/name:{group}/members/{}", user.id),
                         &json!({}),
                     )
                     .await?;
-                    anyhow::Ok(person)
+                    anyhow::Ok(user)
                 };
                 let all = Self {
-                    administrator: person("rut", "staff").await?,
-                    reader: person("lea", "staff").await?,
-                    auditor: person("aud", "staff").await?,
-                    user_admin: person("pia", "staff").await?,
-                    client_admin: person("cleo", "staff").await?,
-                    manager: person("ben", "river").await?,
-                    member: person("mira", "river%2Ffish").await?,
+                    administrator: create_user("rut", "staff").await?,
+                    reader: create_user("lea", "staff").await?,
+                    auditor: create_user("aud", "staff").await?,
+                    user_admin: create_user("pia", "staff").await?,
+                    client_admin: create_user("cleo", "staff").await?,
+                    manager: create_user("ben", "river").await?,
+                    member: create_user("mira", "river%2Ffish").await?,
                 };
                 for (role, user) in [
                     ("administrator", &all.administrator),

@@ -101,7 +101,7 @@ async fn run_scenario(fixture: &Fixture, ca: &TestCa, modules: &Path) -> Result<
         start_apache(fixture, ca, ("shibboleth", "/Shibboleth.sso/Metadata")).await?;
     let file = dir.join("sp.xml");
     fs::write(&file, metadata)?;
-    let args = "client create main --id archive --name Archive --approved-for-everybody --saml-encrypt --saml-name-id persistent";
+    let args = "client create main --id archive --name Archive --approved-for-all-users --saml-encrypt --saml-name-id persistent";
     let extra = ["--scope", "openid profile email", "--saml-metadata", &file.to_string_lossy()];
     let created = woadctl(fixture, &args.split(' ').chain(extra).collect::<Vec<_>>())?;
     ensure!(created.contains("https://archive.example/shibboleth") && !created.contains("secret:"), "{created}");

@@ -63,7 +63,7 @@ impl StorageServer {
         let (xroot_address, https) = (free_address()?, free_address()?);
         for name in files {
             let path = dir.join("files/grid").join(name);
-            fs::create_dir_all(path.parent().context("no folder")?)?;
+            fs::create_dir_all(path.parent().context("no directory")?)?;
             fs::write(path, name)?;
         }
         fs::create_dir(dir.join("admin"))?;

@@ -169,6 +169,6 @@ async fn compacted_data_directory_holds_no_trace_of_an_erased_user() -> Result<(
     compact(&data.join("db"))?;
     let remaining = find_traces(&data, &traces)?;
     ensure!(remaining.is_empty(), "still there: {remaining:?}");
-    ensure!(!find_traces(&data, &[("another person", text(&bert.user_name))])?.is_empty(), "this search finds nothing");
+    ensure!(!find_traces(&data, &[("another user", text(&bert.user_name))])?.is_empty(), "this search finds nothing");
     cluster.assert_logs_clean()
 }

@@ -91,7 +91,7 @@ async fn documented_indigo_iam_environment_converts_to_a_working_cluster() -> Re
     run(isolated_command(&woadctl, root).args(["cluster", "init", "--bundle", "bundle.json"])).await?;
 
     fs::write(root.join("realm.sh"), &script)?;
-    let bin_dir = woadctl.parent().context("no folder")?.display().to_string();
+    let bin_dir = woadctl.parent().context("no directory")?.display().to_string();
     let path = format!("{bin_dir}:{}", std::env::var("PATH").unwrap_or_default());
     run(isolated_command("sh", root).arg("realm.sh").env("PATH", path)).await?;
 

@@ -53,7 +53,7 @@ async fn schedule_drills(cluster: &Cluster, seconds: u64) -> Result<()> {
 
 /// Asserts that every alert is in the runbook, is triggered by a test, and uses only metrics that exist.
 async fn assert_alerts_documented(prometheus: &Prometheus) -> Result<()> {
-    let runbook = Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("docs").join("runbook.md");
+    let runbook = Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("docs").join("operate/runbook.md");
     let (runbook, rules) = (fs::read_to_string(runbook)?, fs::read_to_string(deploy_file("alerts.yml"))?);
     for alert in rules.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")) {
         ensure!(runbook.contains(&format!("| `{alert}` |")), "{alert} is not in the runbook");
@@ -196,7 +196,7 @@ async fn rolling_upgrade_raises_no_alert() -> Result<()> {
     let mut upgrade = Command::new(find_program("woadctl")?);
     upgrade.env_remove("WOAD_OPERATIONS_SOCKET").arg("--socket").arg(cluster.node(1)?.data_dir().join("woad.sock"));
     // With the default of five minutes, the test would be terminated before the command reports why it is waiting.
-    let result = upgrade.args(["upgrade", "run", "--all", "--yes", "--patience", "60s"]).output().await?;
+    let result = upgrade.args(["upgrade", "run", "--all", "--yes", "--timeout", "60s"]).output().await?;
     let stderr = String::from_utf8_lossy(&result.stderr);
     ensure!(result.status.success() && stderr.matches("is back").count() == 3, "{}: {stderr}", result.status);
 

@@ -38,7 +38,7 @@ async fn promtool_accepts_the_metrics_of_leader_and_followers() -> Result<()> {
             break;
         };
         promtool.stdin.take().context("no standard input")?.write_all(text.as_bytes())?;
-        ensure!(promtool.wait()?.success(), "promtool refuses the metrics");
+        ensure!(promtool.wait()?.success(), "promtool rejects the metrics");
     }
     cluster.finish().await
 }

@@ -126,7 +126,7 @@ async fn data_directory_holds_no_plaintext_secret_password_token_session_or_sign
         let allowed = [("secret", "cluster.key"), ("key", "peer")];
         let leak =
             found.iter().find(|(kind, location)| *kind != "id" && !allowed.contains(&(*kind, location.as_str())));
-        ensure!(leak.is_none(), "the data folder of node {number} holds in plain: {leak:?}");
+        ensure!(leak.is_none(), "the data directory of node {number} holds in plain: {leak:?}");
     }
     cluster.finish().await
 }

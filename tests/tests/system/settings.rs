@@ -54,7 +54,7 @@ async fn settings_apply_on_every_node_and_hold_no_secret() -> Result<()> {
         let rejected = run_settings(second, &["set", &change]).await?;
         let stderr = String::from_utf8_lossy(&rejected.stderr);
         ensure!(rejected.status.code() == Some(1) && stderr.contains("invalid-settings"), "{stderr}");
-        ensure!(!stderr.contains(MARKER), "a refusal repeats the secret");
+        ensure!(!stderr.contains(MARKER), "an error message repeats the secret");
     }
     let history = run_settings_json(third, &["history"]).await?;
     ensure!(history["versions"].as_array().is_some_and(|versions| versions.len() == 3), "{history}");

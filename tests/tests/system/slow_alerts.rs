@@ -206,7 +206,7 @@ impl Fixture {
         let email = json!({ "kind": "mail", "to": "ann@woad.test" });
         self.cluster.node(0)?.admin.post("/v1/cluster/messages", &email).await?.expect_status(201)?;
         let dir = self.cluster.node(0)?.config_path();
-        let dir = dir.parent().context("a folder")?;
+        let dir = dir.parent().context("no directory")?;
         self.cluster.ca.issue_for(&[HOST, "localhost"], dir, Duration::from_secs(13 * 86_400))?;
         let old = ["WoadBackupOld", "WoadCertificateEnds", "WoadClockWrong", "WoadPeerCertificateEnds"];
         self.prometheus.wait_for_alerts(&old, PATIENCE).await?;

@@ -56,11 +56,11 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
     let mut cluster = Cluster::start_three_nodes().await?;
     let realm = cluster.create_realm(0, json!({ "support_mail": "helpdesk-of-q@mail.example" })).await?;
     let admin = cluster.node(0)?.admin.clone();
-    let [user_name, given, family, email, _] = PERSONAL_DATA;
+    let [user_name, given_name, family, email, _] = PERSONAL_DATA;
     let user = TestUser::create(&admin, &realm, user_name).await?;
     let path = format!("/v1/realms/{}/users/{}", realm.id, user.id);
     let change =
-        json!({ "name": { "given": given, "family": family }, "emails": [{ "value": email, "primary": true }] });
+        json!({ "name": { "given": given_name, "family": family }, "emails": [{ "value": email, "primary": true }] });
     admin.send("PATCH", &path, "application/json", change.to_string().into()).await?.expect_status(200)?;
 
     // Generate successful and failed requests from users and clients.
@@ -73,8 +73,7 @@ async fn support_bundle_holds_diagnostics_but_no_secrets_or_personal_data() -> R
     let mut stranger = Browser::for_node(&cluster.node(0)?.https, &realm.issuer);
     let login = stranger.open("/account").await?;
     stranger.log_in(login, user_name, "wr0ng-passw0rd").await?;
-    let duplicate =
-        json!({ "user_name": user_name, "name": { "given": given, "family": family }, "emails": [{ "value": email }] });
+    let duplicate = json!({ "user_name": user_name, "name": { "given": given_name, "family": family }, "emails": [{ "value": email }] });
     ensure!(admin.post(&format!("/v1/realms/{}/users", realm.id), &duplicate).await?.status == 409);
     let join_token = cluster.create_join_token(0).await?;
     cluster.node_mut(2)?.kill().await?;

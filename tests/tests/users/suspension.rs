@@ -52,5 +52,5 @@ async fn acknowledged_suspension_is_in_effect_on_every_node() -> Result<()> {
         user??;
     }
     ensure!(remaining.load(Ordering::Relaxed) == 0, "rounds are left");
-    Arc::into_inner(fixture).context("somebody still uses the world")?.cluster.finish().await
+    Arc::into_inner(fixture).context("the fixture is still in use")?.cluster.finish().await
 }

@@ -174,7 +174,7 @@ impl AccessFixture {
             "password-change" | "access-token" | "refresh-token" | "token-exchange" => {
                 HeldCredential::Tokens(self.sign_in(user).await?)
             }
-            other => bail!("say how somebody gets in by the way {other}"),
+            other => bail!("define how a user signs in with method {other}"),
         })
     }
 
@@ -258,7 +258,7 @@ impl AccessFixture {
                 let members = listed["members"].as_array().context("no members")?;
                 Ok(members.iter().any(|member| member["user"] == user.id.as_str()))
             }
-            (other, _) => bail!("say how somebody gets through by the way {other}"),
+            (other, _) => bail!("define how a user gets access with method {other}"),
         }
     }
 
@@ -302,12 +302,12 @@ async fn user_suspended_on_one_node_has_no_access_on_another() -> Result<()> {
         };
         let held = access.prepare(method, &user).await.with_context(|| format!("preparing {method}"))?;
         let is_allowed = access.has_access(method, &user, held).await.with_context(|| method.to_owned())?;
-        ensure!(is_allowed, "nobody gets through by {method}");
+        ensure!(is_allowed, "no user gets access with {method}");
         let held = access.prepare(method, &user).await.with_context(|| format!("preparing {method} again"))?;
         access.run_user_action(&user, "/suspend").await?;
         let is_allowed =
             access.has_access(method, &user, held).await.with_context(|| format!("{method}, suspended"))?;
-        ensure!(!is_allowed, "somebody who is suspended gets through by {method}");
+        ensure!(!is_allowed, "a suspended user gets access with {method}");
         access.run_user_action(&user, "/restore").await?;
     }
     access.fixture.cluster.finish().await
@@ -352,7 +352,7 @@ async fn user_removed_from_the_identity_source_has_no_access() -> Result<()> {
             ensure!(access.can_get_proxy().await?, "a successful lookup does not lift the block");
         }
         let held = access.prepare(method, &alice).await.with_context(|| format!("preparing {method}"))?;
-        ensure!(access.has_access(method, &alice, held).await.context(method)?, "nobody gets through by {method}");
+        ensure!(access.has_access(method, &alice, held).await.context(method)?, "no user gets access with {method}");
         let held = access.prepare(method, &alice).await.with_context(|| format!("preparing {method} again"))?;
         endpoint.respond_with(404, &json!({}));
         // These issue nothing and query no source. They stop working after a lookup on any node.

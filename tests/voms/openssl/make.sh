@@ -1,6 +1,6 @@
 #!/bin/sh
-# Makes the certificates beside it, which the tests can't write themselves: signatures by SHA-1 and small RSA keys. Valid
-# for 20 years.
+# Generates the certificates in this directory, which the tests cannot create themselves: SHA-1 signatures and small RSA
+# keys. They are valid for 20 years.
 set -eu
 to=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d)
@@ -31,12 +31,12 @@ proxyCertInfo = critical, language:id-ppl-inheritAll
 END
 export OPENSSL_CONF=config
 
-# request NAME BITS SUBJECT: a key and a request.
+# request NAME BITS SUBJECT: generates a key and a certificate request.
 request() {
     openssl req -new -newkey "rsa:$2" -nodes -keyout "$1.key" -out "$1.csr" -subj "$3" 2>/dev/null
 }
 
-# sign NAME SERIAL DIGEST BY KIND: the certificate.
+# sign NAME SERIAL DIGEST BY KIND: issues the certificate.
 sign() {
     openssl x509 -req -in "$1.csr" -out "$1.pem" -set_serial "$2" "-$3" -CA "$4.pem" -CAkey "$4.key" -days 7300 \
         -extfile config -extensions "$5" 2>/dev/null

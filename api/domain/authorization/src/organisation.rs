@@ -87,7 +87,7 @@ pub fn set(
         None => old.as_ref().map(|old| old.logo.clone()).unwrap_or_default(),
     };
     if !row.logo.is_empty() {
-        realm::check_logo(&row.logo).map_err(|error| AuthorizationError::invalid_field("logo", error))?;
+        realm::validate_logo(&row.logo).map_err(|error| AuthorizationError::invalid_field("logo", error))?;
     }
     if old.as_ref() == Some(&row) {
         return Ok(());
@@ -152,6 +152,6 @@ pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Authorization
         let identity_manager = Some(source).filter(|source| !source.is_empty());
         all.push(OrganisationView { id, group, name, domains, identity_manager, has_logo: !logo.is_empty() });
     }
-    all.sort_by(|one, other| one.name.cmp(&other.name));
+    all.sort_by(|left, right| left.name.cmp(&right.name));
     Ok(all)
 }

@@ -2,9 +2,8 @@
 
 use ::time::OffsetDateTime;
 use ::time::macros::format_description;
+use raft_store_core::DAY_MS;
 use serde_json::Value;
-
-pub(crate) const DAY_MS: u64 = 86_400_000;
 
 /// Formats a timestamp as RFC 3339 in UTC, to the second. Returns null for zero.
 #[must_use]

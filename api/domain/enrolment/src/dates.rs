@@ -1,10 +1,8 @@
 //! Formats dates for emails.
 
+use raft_store_core::DAY_MS;
 use time::OffsetDateTime;
 use time::macros::format_description;
-
-/// The length of a day in ms.
-pub(crate) const DAY_MS: u64 = 86_400_000;
 
 /// Formats the last day before an expiry time (cluster time in ms) as `2027-01-31`. An expiry at midnight is shown as
 /// the previous day.

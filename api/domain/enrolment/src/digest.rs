@@ -246,7 +246,7 @@ mod tests {
         assert!(email.to.ends_with("@example.org"));
         assert!(text.contains("account: 29") && text.contains("- Applicant 29") && text.contains("19 more"), "{text}");
         fixture.advance_time(MIN_INTERVAL);
-        assert_eq!(run_job(&fixture), 0, "nobody new has come");
+        assert_eq!(run_job(&fixture), 0, "there are no new requests");
     }
 
     #[test]

@@ -6,7 +6,7 @@ use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
 use woad_identity::{Caller, TxResult, pending};
 
-use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, may_cause_mail, send};
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, send, try_acquire_email_quota};
 
 /// An error from sending the confirmation link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -41,7 +41,7 @@ pub fn send_link(
     let Some(recipient) = EmailRecipient::from_user(&sign_in.user.row) else {
         return reject(FactorLinkError::EmailUnavailable);
     };
-    if !may_cause_mail(tx, &realm.key, &recipient.address, caller.ip())? {
+    if !try_acquire_email_quota(tx, &realm.key, &recipient.address, caller.ip())? {
         return reject(FactorLinkError::RateLimited);
     }
     let secret = pending::create_email_secret(tx, realm, token, &recipient.address)?;

@@ -14,7 +14,9 @@ use woad_identity::realm::{Realm, Realms};
 use woad_identity::user::Users;
 use woad_identity::{Caller, RealmId, TxResult, domain, text};
 
-use crate::email::{EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, may_cause_mail, send};
+use crate::email::{
+    EmailKind, EmailRecipient, EmailRequest, LinkRandomness, absolute_url, send, try_acquire_email_quota,
+};
 
 /// The lifetime of the link. It is short because the link is as good as the password and stays in a mailbox.
 pub const LINK_LIFETIME: Duration = link::MAX_LIFETIME;
@@ -55,7 +57,7 @@ pub fn request_reset(
     let login = text::trim(login);
     // Rate-limit by the typed text, not by the mailbox that it resolves to. Once an address has reached its limit the
     // response is faster, which would reveal whose address it is.
-    if !may_cause_mail(tx, &realm.key, login, client_ip)? {
+    if !try_acquire_email_quota(tx, &realm.key, login, client_ip)? {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
     let users = find_users(tx, &realm.key, login)?;

@@ -134,7 +134,7 @@ pub fn send_notices(
     batch: &ExpiryNoticeBatch,
     random: [u8; 10],
 ) -> Result<TxDecision<bool>, AbortError> {
-    if outbox::is_rejecting(tx, &outbox::Queue::emails(&realm.key), EmailKind::MembershipEnds.priority())? {
+    if outbox::is_rejecting(tx, &outbox::Queue::emails(&realm.key), EmailKind::MembershipExpiring.priority())? {
         return Ok(TxDecision::NoWrite(false));
     }
     let key = (realm.key.clone(), batch.group);
@@ -156,7 +156,7 @@ pub fn send_notices(
         let link = email::absolute_url(&realm.row, "/account");
         let values = json!({ "group": name, "until": format_last_day(*ends_ms), "link": link });
         let email_request = EmailRequest {
-            kind: EmailKind::MembershipEnds,
+            kind: EmailKind::MembershipExpiring,
             recipient: &recipient,
             values,
             topic: "",
@@ -193,7 +193,7 @@ fn notify_managers(
     let managers = approver_recipients(realm, &list_responsible_users(tx, &realm.key, group)?);
     for (position, recipient) in managers.into_iter().take(MAX_MANAGERS).enumerate() {
         let email_request = EmailRequest {
-            kind: EmailKind::MembershipsEnd,
+            kind: EmailKind::GroupMembershipsExpiring,
             recipient: &recipient,
             values: json!({
                 "group": name,

@@ -222,7 +222,7 @@ fn notify_administrators(
     {
         random[0] = index;
         let mailing = EmailRequest {
-            kind: EmailKind::ReceiverOff,
+            kind: EmailKind::SubscriptionDisabled,
             recipient: &recipient,
             values: values.clone(),
             topic: "",

@@ -160,7 +160,7 @@ impl DeliveryTarget {
     pub fn plan_task(
         &self,
         read: &impl Read,
-        person: UserId,
+        user_id: UserId,
         force: bool,
     ) -> Result<Option<ProvisioningTask>, AbortError> {
         let realm = &self.realm.key;
@@ -170,10 +170,10 @@ impl DeliveryTarget {
             .transpose()?;
         let external_id = client
             .flatten()
-            .map_or(Ok(person), |client| domain::client::pairwise_subject(read, &client, person))?
+            .map_or(Ok(user_id), |client| domain::client::pairwise_subject(read, &client, user_id))?
             .to_string();
-        let sent = read.get::<ProvisionedUsers>(&self.provisioned_user_key(person))?.map(|stored| stored.row);
-        let desired = match domain::user::get(read, realm, person)? {
+        let sent = read.get::<ProvisionedUsers>(&self.provisioned_user_key(user_id))?.map(|stored| stored.row);
+        let desired = match domain::user::get(read, realm, user_id)? {
             Some(user) => self
                 .build_resource(read, &user, &external_id)?
                 .map_or(DesiredScimUser::Inactive, DesiredScimUser::Active),
@@ -191,7 +191,7 @@ impl DeliveryTarget {
             external_id,
             desired,
             remote_id: sent.map(|sent| sent.remote_id),
-            user: person,
+            user: user_id,
         }))
     }
 

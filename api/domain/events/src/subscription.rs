@@ -89,7 +89,7 @@ pub struct SetSubscriptionRequest {
 
 impl std::fmt::Debug for SetSubscriptionRequest {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("ReceiverFields").field("kind", &self.kind).finish_non_exhaustive()
+        f.debug_struct("SetSubscriptionRequest").field("kind", &self.kind).finish_non_exhaustive()
     }
 }
 

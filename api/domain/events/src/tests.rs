@@ -67,7 +67,7 @@ impl Fixture {
                 let Some(task) = self.memory.with_view(|view| target.plan_task(view, user, false)).unwrap() else {
                     continue;
                 };
-                let (state, outcome) = match task.wanted {
+                let (state, outcome) = match task.desired {
                     DesiredScimUser::Active(_) => ("active", ProvisioningOutcome::Accepted("1".into())),
                     DesiredScimUser::Inactive => ("off", ProvisioningOutcome::Accepted("1".into())),
                     DesiredScimUser::Deleted => ("gone", ProvisioningOutcome::Absent),

@@ -18,7 +18,7 @@ const IGNORE_LABEL: &str = "lint.ignore";
 
 static PATTERNS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
     let patterns = [
-        (r"[^\s@:#]+@[^\s@]+\.[[:alpha:]]{2,}", "an e-mail address"),
+        (r"[^\s@:#]+@[^\s@]+\.[[:alpha:]]{2,}", "an email address"),
         // The formats of the United States, Italy and the United Kingdom.
         (
             r"(?i)(^|[^[:alnum:]])(\d{3}-\d{2}-\d{4}|[a-z]{6}\d{2}[a-z]\d{2}[a-z]\d{3}[a-z]|[a-z]{2}\d{6}[a-d])($|[^[:alnum:]])",
@@ -69,8 +69,11 @@ pub fn check_groups(
         let name_finding = detect_personal_data(&group.row.name)
             .or(detect_user_name(view, realm, &group.row.name)?)
             .map(|description| ("", description));
-        let attributes =
-            group.row.attributes.iter().filter_map(|one| Some((one.name.as_str(), detect_personal_data(&one.name)?)));
+        let attributes = group
+            .row
+            .attributes
+            .iter()
+            .filter_map(|attribute| Some((attribute.name.as_str(), detect_personal_data(&attribute.name)?)));
         for (attribute, looks_like) in name_finding.into_iter().chain(attributes) {
             let group = read_access.full_name(group.key.1)?.unwrap_or_default();
             findings.push(LintFinding { group, attribute: attribute.to_owned(), looks_like });
@@ -101,7 +104,7 @@ mod tests {
     #[test]
     fn detects_personal_data_in_names() {
         for (name, description) in [
-            ("team mira@lab.org", Some("an e-mail address")),
+            ("team mira@lab.org", Some("an email address")),
             ("on-call +41 22 767 6111", Some("a telephone number")),
             ("0227676111", Some("a telephone number")),
             ("case 078-05-1120", Some("a national id")),

@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
-use woad_identity::domain::{self, user as people};
+use woad_identity::domain::{self, user as domain_user};
 use woad_identity::user::{self, Provenance, SourceLink, Users, limits};
 use woad_identity::{Caller, ClassifiedError, ErrorClass, RealmId, SourceId, TxResult, UserId, text};
 
@@ -51,7 +51,7 @@ pub fn move_user(
 ) -> TxResult<(), MoveUserError> {
     let reject = |reason| Ok(TxDecision::NoWrite(Err(reason)));
     access::authorize(tx, realm, caller, Permission::Administer)?;
-    let Some(user) = people::get(tx, realm, id)? else { return reject(MoveUserError::UserNotFound) };
+    let Some(user) = domain_user::get(tx, realm, id)? else { return reject(MoveUserError::UserNotFound) };
     let source = to.map(|(source_id, _)| SourceConfig::load(tx, realm, source_id)).transpose()?.flatten();
     let external_id = to.map_or("", |(_, id)| id.trim());
     if to.is_some() && source.is_none() {
@@ -93,7 +93,7 @@ pub(crate) fn reassign_user(
         vouched_ms: tx.now().0,
         ..SourceLink::default()
     });
-    let Ok(mut moved) = people::set_source_link(tx, user, managed)? else { return Ok(None) };
+    let Ok(mut moved) = domain_user::set_source_link(tx, user, managed)? else { return Ok(None) };
     let entrusted = domain::elevated_caller(actor);
     for account in user
         .row
@@ -104,7 +104,7 @@ pub(crate) fn reassign_user(
         moved = user::unlink_identity(tx, realm, *id, account, &entrusted)?.into_inner().unwrap_or(moved);
     }
     if to.is_some_and(|(source, _)| source.kind.checks_passwords()) {
-        people::delete_password(tx, user)?;
+        domain_user::delete_password(tx, user)?;
     }
     let changes = json!({
         "from_manager": old.map_or(LOCAL, |old| &old.manager),

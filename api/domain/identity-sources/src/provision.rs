@@ -3,7 +3,7 @@
 
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx, TxDecision};
 use woad_identity::access::{self, Permission};
-use woad_identity::domain::{self, user as people};
+use woad_identity::domain::{self, user as domain_user};
 use woad_identity::group::{self, CreateGroupError, GroupPatch, Groups, InvalidGroupError, MembershipError, NewGroup};
 use woad_identity::password::PasswordHash;
 use woad_identity::realm::Realms;
@@ -112,7 +112,8 @@ impl ScimSource {
         let (login, id) =
             (fields.user_name.as_deref().unwrap_or_default(), fields.external_id.as_deref().unwrap_or_default());
         for identity in [SourceLink::login_key(&source.id, login), SourceLink::external_id_key(&source.id, id)] {
-            if people::find_by_identity(read, &source.realm, identity)?.is_some_and(|other| Some(other.key.1) != own_id)
+            if domain_user::find_by_identity(read, &source.realm, identity)?
+                .is_some_and(|other| Some(other.key.1) != own_id)
             {
                 return Ok(None);
             }
@@ -149,7 +150,7 @@ impl ScimSource {
             changed_fields(&User::default(), &new.row).into_iter().filter(is_managed).map(str::to_owned).collect();
         let (login, external_id) = (login.unwrap_or_default().to_owned(), new.row.external_id.clone());
         let managed = SourceLink { login, external_id, fields, provisioned: true, ..before };
-        people::set_source_link(tx, new, Some(managed))?
+        domain_user::set_source_link(tx, new, Some(managed))?
             .map_err(|_| AbortError::corrupt("user name at an identity source"))
     }
 

@@ -31,7 +31,7 @@ pub struct SourceConfig {
 
 impl fmt::Debug for SourceConfig {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Source").field("realm", &self.realm).field("id", &self.id).finish_non_exhaustive()
+        f.debug_struct("SourceConfig").field("realm", &self.realm).field("id", &self.id).finish_non_exhaustive()
     }
 }
 

@@ -91,7 +91,7 @@ pub enum SourceChangeError {
     #[error(transparent)]
     InvalidSetting(#[from] InvalidSettingError),
     /// Users still belong to the source.
-    #[error("users still belong to this identity source: move them (woadctl idm move) or delete them first")]
+    #[error("users still belong to this identity source: move them (woadctl source move) or delete them first")]
     HasUsers,
 }
 
@@ -170,7 +170,7 @@ fn validate_change(
         None => None,
     };
     let document = Some(new.text(identity_source::METADATA))
-        .filter(|given| !given.is_empty() && change.values.contains_key(identity_source::METADATA.name));
+        .filter(|item| !item.is_empty() && change.values.contains_key(identity_source::METADATA.name));
     let error = error.or_else(|| crate::saml_sp::validate_metadata(document?, read.now().0 / 1000).err());
     let error = error.or_else(|| validate::validate_source(&new, &all).err()).or(validate::find_missing_group(
         read,
@@ -181,8 +181,10 @@ fn validate_change(
 }
 
 fn from_preset(realm: &RealmId, id: &SourceId, preset: &str) -> Result<SourceConfig, SourceChangeError> {
-    let preset =
-        PRESETS.iter().find(|known| known.id.eq_ignore_ascii_case(preset)).ok_or(SourceChangeError::UnknownPreset)?;
+    let preset = PRESETS
+        .iter()
+        .find(|candidate| candidate.id.eq_ignore_ascii_case(preset))
+        .ok_or(SourceChangeError::UnknownPreset)?;
     let named = preset.display_name().map(|name| (identity_source::NAME, name));
     let values = preset.values.iter().copied().chain(named).chain([(identity_source::GROUP_PARENT, id.as_str())]);
     Ok(SourceConfig {

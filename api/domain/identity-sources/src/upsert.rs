@@ -1,7 +1,7 @@
 //! Writes an identity source's data for a user to their account. Only differences are written.
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
-use woad_identity::domain::user as people;
+use woad_identity::domain::user as domain_user;
 use woad_identity::realm::Realms;
 use woad_identity::text::fold;
 use woad_identity::user::{
@@ -147,7 +147,7 @@ fn create_user(
     actor: &Caller,
 ) -> Result<Result<StoredRecord<Users>, NoAccountReason>, AbortError> {
     let Some(id) = update.new_user_id else { return Ok(Err(NoAccountReason::Stranger)) };
-    if update.account.map(|account| people::is_identity_of_erased_user(tx, &realm.key, account)).transpose()?
+    if update.account.map(|account| domain_user::is_identity_of_erased_user(tx, &realm.key, account)).transpose()?
         == Some(true)
     {
         return Ok(Err(NoAccountReason::Erased));
@@ -174,7 +174,7 @@ fn create_user(
         };
     (managed.manager, managed.external_id) = (source.id.to_string(), update.user.external_id.clone());
     // No user has this external ID; otherwise account matching would have found them.
-    let created = people::set_source_link(tx, &created, Some(managed))?
+    let created = domain_user::set_source_link(tx, &created, Some(managed))?
         .map_err(|_| AbortError::corrupt("external id at an identity source"))?;
     groups::join_defaults(tx, source, id, actor)?;
     Ok(Ok(created))
@@ -189,8 +189,8 @@ fn is_email_taken(
     own: UserId,
 ) -> Result<bool, AbortError> {
     let can_share = source.text(identity_source::EQUAL_ADDRESSES) == "share" && !realm.row.email_unique;
-    let mut holders = if can_share { Vec::new() } else { people::find_by_email(tx, &realm.key, email)? };
-    holders.extend(people::find_by_name(tx, &realm.key, email)?);
+    let mut holders = if can_share { Vec::new() } else { domain_user::find_by_email(tx, &realm.key, email)? };
+    holders.extend(domain_user::find_by_name(tx, &realm.key, email)?);
     Ok(holders.iter().any(|holder| holder.key.1 != own))
 }
 
@@ -271,7 +271,7 @@ fn sync_user(
             }
         }
         // The external ID can differ only if the user was matched by something else.
-        if people::find_by_identity(tx, &realm.key, SourceLink::external_id_key(&source.id, &mapped.external_id))?
+        if domain_user::find_by_identity(tx, &realm.key, SourceLink::external_id_key(&source.id, &mapped.external_id))?
             .is_none()
         {
             managed.external_id.clone_from(&mapped.external_id);
@@ -299,12 +299,12 @@ fn sync_user(
         }
         None => groups::MembershipSyncResult::default(),
     };
-    let now = people::get(tx, &realm.key, id)?.ok_or_else(|| AbortError::corrupt("person"))?;
+    let now = domain_user::get(tx, &realm.key, id)?.ok_or_else(|| AbortError::corrupt("person"))?;
     let changed = memberships.changed || now.row != user.row || now.row.managed.as_deref() != Some(&managed);
     if changed {
         managed.read_ms = update.read_ms;
         // Cannot fail with `UpsertOutcome`: the ID was looked up above.
-        let _ = people::set_source_link(tx, &now, Some(managed))?;
+        let _ = domain_user::set_source_link(tx, &now, Some(managed))?;
     }
     Ok((changed, memberships.has_more))
 }
@@ -328,7 +328,7 @@ pub fn suspend_user(
     match user::set_status(tx, &source.realm, id, false, &source.as_caller(caller))?.into_inner() {
         Ok(user) if user.row.status()? == UserStatus::Suspended => {
             let managed = user.row.managed.as_deref().map(|managed| SourceLink { read_ms, ..managed.clone() });
-            let _ = people::set_source_link(tx, &user, managed)?;
+            let _ = domain_user::set_source_link(tx, &user, managed)?;
             Ok(AccountChange::Suspended)
         }
         Ok(_) => Ok(AccountChange::Same),
@@ -361,5 +361,5 @@ pub fn record_sign_in(
         return Ok(user);
     };
     let managed = SourceLink { vouched_ms: now, ..managed.clone() };
-    Ok(people::set_source_link(tx, &user, Some(managed))?.unwrap_or(user))
+    Ok(domain_user::set_source_link(tx, &user, Some(managed))?.unwrap_or(user))
 }

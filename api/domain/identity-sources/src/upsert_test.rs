@@ -22,7 +22,7 @@ fn mira_attributes(overrides: &Value) -> Value {
 }
 
 fn create_local_group(fixture: &Fixture, number: u8, name: &str, parent: Option<&str>) -> GroupId {
-    let parent = parent.map(|name| fixture.read_as_system(|seen| seen.group_by_full_name(name)).unwrap().key.1);
+    let parent = parent.map(|name| fixture.read_as_system(|item| item.group_by_full_name(name)).unwrap().key.1);
     let new = NewGroup { id: GroupId([number; 16]), name: name.into(), parent, ..NewGroup::default() };
     fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system())).key.1
 }
@@ -78,7 +78,7 @@ fn local_additions_survive_and_upstream_values_are_read_only() {
     assert!(
         owned(UserPatch { attributes: Some(vec![]), ..UserPatch::default() }).starts_with("an attribute is managed by")
     );
-    let atlas = fixture.read_as_system(|seen| seen.group_by_full_name("staff/atlas")).unwrap().key.1;
+    let atlas = fixture.read_as_system(|item| item.group_by_full_name("staff/atlas")).unwrap().key.1;
     let left = fixture.memory.run(|tx| group::remove_member(tx, &vo(), user, atlas, &Caller::system())).unwrap();
     assert_eq!(left, Err(MembershipError::ManagedBySource));
 
@@ -110,7 +110,7 @@ fn local_group_is_joined_only_if_an_administrator_has_mapped_it() {
     fixture.upsert(&mira_attributes(&json!({"groups": ["cn=it,dc=lab"]})));
     assert_eq!(fixture.groups(user), ["admins", "readers"]);
     fixture.upsert(&mira_attributes(&json!({"groups": []})));
-    assert_eq!(fixture.groups(user), ["readers"], "a new default is for new people");
+    assert_eq!(fixture.groups(user), ["readers"], "a new default applies only to new users");
 }
 
 /// D5.

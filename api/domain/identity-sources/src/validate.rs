@@ -333,7 +333,7 @@ pub(crate) fn find_missing_group(
     old: Option<&SourceConfig>,
 ) -> Result<Option<InvalidSettingError>, AbortError> {
     for setting in [identity_source::DEFAULT_GROUPS, identity_source::GROUP_MAP] {
-        let is_new = |line: &&str| old.is_none_or(|old| !old.text(setting).lines().any(|known| known == *line));
+        let is_new = |line: &&str| old.is_none_or(|old| !old.text(setting).lines().any(|candidate| candidate == *line));
         for line in source.text(setting).lines().filter(is_new) {
             let name = if setting == identity_source::GROUP_MAP {
                 parse_group_mapping(line).map_or(line, |mapping| mapping.1)

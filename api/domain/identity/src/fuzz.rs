@@ -6,7 +6,7 @@ use crate::authorize::find_registered_uri;
 use crate::ids::Kid;
 use crate::keys::{GeneratedKey, SigningAlg};
 use crate::policy::scope_matches;
-use crate::scope::{Scope, ScopePath};
+use crate::scope::Scope;
 
 pub use crate::policy::{MatchingPolicy, PolicyRule};
 
@@ -20,12 +20,6 @@ pub fn match_redirect_uri<'a>(registered_uris: &'a [String], sent: &str) -> Opti
 #[must_use]
 pub fn build_key(kid: Kid, alg: SigningAlg, public_jwk: String, pkcs8: Vec<u8>) -> GeneratedKey {
     GeneratedKey { kid, alg, public_jwk, private_key: Zeroizing::new(pkcs8) }
-}
-
-/// Returns the normal form of a scope's path.
-#[must_use]
-pub fn scope_path(text: &str) -> Option<String> {
-    ScopePath::parse(text).ok().map(|path| path.as_str().to_owned())
 }
 
 /// Whether a policy for this single scope matches `requested`. `None` if no such policy can exist.

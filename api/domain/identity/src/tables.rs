@@ -18,7 +18,7 @@ use crate::{
 
 /// The personal data that a table holds, and how it is handled when a user is deleted.
 ///
-/// The audit chains are not tables. They hold ids, never names, and are retained (`docs/audit.md`). So are the markers
+/// The audit chains are not tables. They hold ids, never names, and are retained (`docs/administer/audit.md`). So are the markers
 /// that revoke tokens: without them, revoked tokens could become valid again.
 #[derive(Clone, Copy)]
 pub(crate) enum PersonalData {

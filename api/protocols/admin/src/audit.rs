@@ -7,11 +7,13 @@ use raft_store_core::audit::StoredEvent;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::cluster::SetRetentionRequest;
 use woad_http::Problem;
 use woad_identity::audit;
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::path::AuditEventPath;
 
 /// Maximum number of events per page. An event can take several KiB.
 pub(crate) const MAX_PAGE: usize = 100;
@@ -77,10 +79,12 @@ async fn load_realm_chain(call: &ClusterCall) -> Result<AuditChain, Problem> {
     Ok(AuditChain::Realm(realm.key.to_string()))
 }
 
+/// Handles `GET /v1/realms/{realm}/audit`.
 pub(crate) async fn list_realm_events(call: AdminCall) -> Result<Json<AuditEventPage>, Problem> {
     load_page(&call, &load_realm_chain(&call).await?).await
 }
 
+/// Handles `GET /v1/cluster/audit`.
 pub(crate) async fn list_cluster_events(call: AdminCall) -> Result<Json<AuditEventPage>, Problem> {
     load_page(&call, &AuditChain::Cluster).await
 }
@@ -107,12 +111,14 @@ async fn load_page(call: &ClusterCall, chain: &AuditChain) -> Result<Json<AuditE
     page.await.map(Json)
 }
 
+/// Handles `PUT /v1/realms/{realm}/audit/retention`.
 pub(crate) async fn set_realm_retention(
     call: AdminCall<SetRetentionRequest>,
 ) -> Result<Json<SetRetentionRequest>, Problem> {
     set_retention(&call, &load_realm_chain(&call).await?).await
 }
 
+/// Handles `PUT /v1/cluster/audit/retention`.
 pub(crate) async fn set_cluster_retention(
     call: AdminCall<SetRetentionRequest>,
 ) -> Result<Json<SetRetentionRequest>, Problem> {
@@ -135,12 +141,14 @@ async fn set_retention(
     Ok(Json(call.body))
 }
 
-pub(crate) async fn erase_realm_event(call: AdminCall) -> Result<(), Problem> {
-    erase(&call, &load_realm_chain(&call).await?, call.path_param(1)).await
+/// Handles `DELETE /v1/realms/{realm}/audit/{number}`.
+pub(crate) async fn erase_realm_event(call: AdminCall<EmptyBody, AuditEventPath>) -> Result<(), Problem> {
+    erase(&call, &load_realm_chain(&call).await?, &call.path.number).await
 }
 
-pub(crate) async fn erase_cluster_event(call: AdminCall) -> Result<(), Problem> {
-    erase(&call, &AuditChain::Cluster, call.path_param(0)).await
+/// Handles `DELETE /v1/cluster/audit/{number}`.
+pub(crate) async fn erase_cluster_event(call: AdminCall<EmptyBody, AuditEventPath>) -> Result<(), Problem> {
+    erase(&call, &AuditChain::Cluster, &call.path.number).await
 }
 
 async fn erase(call: &ClusterCall, chain: &AuditChain, number: &str) -> Result<(), Problem> {

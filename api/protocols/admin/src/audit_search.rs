@@ -53,6 +53,7 @@ fn parse_network(call: &ClusterCall) -> Result<Option<IpNetwork>, Problem> {
     call.query_param("address").map(str::parse).transpose().map_err(|message: String| bad_request(message))
 }
 
+/// Handles `GET /v1/cluster/audit/search`.
 pub(crate) async fn search_cluster(call: AdminCall) -> Result<Json<SearchAuditEventsResponse>, Problem> {
     let (criteria, network) = (parse_search(&call)?, parse_network(&call)?);
     let matches_address = |address| network.is_some_and(|network| network.contains(address));
@@ -61,6 +62,7 @@ pub(crate) async fn search_cluster(call: AdminCall) -> Result<Json<SearchAuditEv
     Ok(Json(found.into()))
 }
 
+/// Handles `GET /v1/realms/{realm}/audit/search`.
 pub(crate) async fn search_realm(call: AdminCall) -> Result<Json<SearchAuditEventsResponse>, Problem> {
     let (criteria, network) = (parse_search(&call)?, parse_network(&call)?);
     let matches_address = |address| network.is_some_and(|network| network.contains(address));
@@ -119,8 +121,8 @@ mod tests {
             let response = node.get(&format!("/v1/realms/vo/audit/search?{message}")).await;
             assert_eq!(response.status, 400, "{message}: {}", response.text);
         }
-        let nobody = node.get("/v1/realms/vo/audit/search?person=bob").await;
-        assert_eq!(nobody.problem(), (404, "no-such-user".to_owned()));
+        let unknown = node.get("/v1/realms/vo/audit/search?person=bob").await;
+        assert_eq!(unknown.problem(), (404, "no-such-user".to_owned()));
         assert_eq!(node.get("/v1/cluster/audit/search?event=node.").await.json(), json!({"events": [], "next": null}));
         assert_eq!(node.get("/v1/cluster/audit/search?person=alice").await.status, 400);
     }

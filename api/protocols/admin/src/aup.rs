@@ -93,23 +93,27 @@ pub(crate) fn build_patch(body: &SetAupRequest) -> Result<AupPatch, Problem> {
     })
 }
 
+/// Handles `GET /v1/realms/{realm}/rules`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<AupView>, Problem> {
     call.read(|view| Ok(aup::get(view, &call.load_realm(view)?.key)?.ok_or_else(aup_not_found)?))
         .await
         .map(|aup| Json(aup.into()))
 }
 
+/// Handles `PATCH /v1/realms/{realm}/rules`.
 pub(crate) async fn set(call: AdminCall<SetAupRequest>) -> Result<Json<AupView>, Problem> {
     let patch = build_patch(&call.body)?;
     let result = call.transact(|tx| Ok(aup::set(tx, &call.load_realm(tx)?.key, &patch, &call.caller).into_result()?));
     Ok(Json(result.await?.value.into()))
 }
 
+/// Handles `DELETE /v1/realms/{realm}/rules`.
 pub(crate) async fn remove(call: AdminCall) -> Result<(), Problem> {
     call.transact(|tx| Ok(aup::remove(tx, &call.load_realm(tx)?.key, &call.caller).into_result()?)).await?;
     Ok(())
 }
 
+/// Handles `POST /v1/realms/{realm}/rules/effect`.
 pub(crate) async fn preview_effect(call: AdminCall<SetAupRequest>) -> Result<Json<AupChangeEffectView>, Problem> {
     let patch = build_patch(&call.body)?;
     let planned = call.read(|view| {

@@ -58,8 +58,8 @@ async fn operators_set_the_aup_and_preview_which_users_it_blocks() {
     node.store.set_now(Timestamp(1_800_000_060_000));
     assert_eq!(preview_effect(&node, json!({ "sign_by_ms": 0 })).await, [json!(2), json!(2), json!(2)]);
     assert!(list_blocked_users(&node).await.is_empty());
-    let asked = node.call("DELETE", &signature("alice"), &[], "").await;
-    assert!(asked.status == 200 && asked.json()["stopped"] == true, "{}", asked.text);
+    let response = node.call("DELETE", &signature("alice"), &[], "").await;
+    assert!(response.status == 200 && response.json()["stopped"] == true, "{}", response.text);
     assert_eq!(list_blocked_users(&node).await, ["alice"]);
     set_aup(&node, json!({ "sign_by_ms": 0 })).await;
     assert_eq!(list_blocked_users(&node).await, ["alice", "bob"]);

@@ -89,6 +89,7 @@ fn backups_unavailable() -> Problem {
     Problem::new(StatusCode::CONFLICT, "This node has no store that can be backed up").with_kind("no-backups")
 }
 
+/// Handles `POST /v1/backups`.
 pub(crate) async fn create(call: AdminCall<CreateBackupRequest>) -> Result<BackupStreamResponse, Problem> {
     let backups = call.running.backups.clone().ok_or_else(backups_unavailable)?;
     let stream = backups.create(&call.request, &call.body.recipients).await?;
@@ -113,6 +114,7 @@ impl Serialize for BackupSecret {
     }
 }
 
+/// Handles `GET /v1/backups/keys`.
 pub(crate) async fn show_keys(call: AdminCall) -> Result<Json<BackupKeysResponse>, Problem> {
     let backups = call.running.backups.clone().ok_or_else(backups_unavailable)?;
     let secrets = backups.keys().ok_or(BackupError::Sealed)?;

@@ -6,6 +6,7 @@ use bytes::Bytes;
 use http::header::IF_MATCH;
 use http::{HeaderMap, StatusCode};
 use raft_store_core::{Freshness, Read, Revision, StoreRequest, StoreResponse, StoredRecord, Tx, View};
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use woad_admin_api::configuration::MAX_SIMULATION_BYTES;
 use woad_admin_api::{BodyRequirement, EmptyBody, Endpoint};
@@ -15,13 +16,14 @@ use woad_http::json::parse;
 use woad_http::limits::MAX_JSON_BYTES;
 use woad_http::media_type::MediaType;
 use woad_http::{
-    BodyError, ErrorFormat, IncomingRequest, Problem, Rejection, RequirementKind, RouteRequirement, UnavailableError,
+    BodyError, ErrorFormat, IncomingRequest, NoPath, Problem, Rejection, RequirementKind, RouteRequirement,
+    UnavailableError,
 };
 use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::realm::{self, Realms};
 use woad_identity::rejection::RejectionKind;
 use woad_identity::step::{self, HandlerError, OperationError};
-use woad_identity::{Caller, ClientId, RealmId};
+use woad_identity::{Caller, RealmId};
 
 use crate::lifecycle::RunningNode;
 use crate::stale::{ResponseAge, STALE};
@@ -55,8 +57,9 @@ pub(crate) struct ClusterCall {
     pub(crate) caller: Caller,
     pub(crate) request: StoreRequest,
     headers: HeaderMap,
-    path: String,
-    path_params: Vec<String>,
+    uri_path: String,
+    /// The `{realm}` path parameter; `None` on routes that concern the whole cluster.
+    realm_param: Option<String>,
     query: Vec<(String, String)>,
     /// The raw body; empty if none was sent.
     pub(crate) bytes: Bytes,
@@ -64,13 +67,21 @@ pub(crate) struct ClusterCall {
     pub(crate) age: ResponseAge,
 }
 
-/// An operator's request to the cluster, with its query validated and its body parsed.
-pub(crate) struct AdminCall<B = EmptyBody> {
+/// The path parameter that [`ClusterCall`] reads itself.
+#[derive(Deserialize)]
+struct OptionalRealmPath {
+    realm: Option<String>,
+}
+
+/// An operator's request to the cluster, with its query validated and its body parsed. `P` has the path parameters
+/// other than `{realm}`.
+pub(crate) struct AdminCall<B = EmptyBody, P = NoPath> {
     inner: ClusterCall,
+    pub(crate) path: P,
     pub(crate) body: B,
 }
 
-impl<B> Deref for AdminCall<B> {
+impl<B, P> Deref for AdminCall<B, P> {
     type Target = ClusterCall;
 
     fn deref(&self) -> &ClusterCall {
@@ -125,6 +136,7 @@ fn unexpected_body() -> Problem {
 
 impl RouteRequirement<AdminState> for ClusterCall {
     const KIND: RequirementKind = RequirementKind::Operator;
+    const OWN_PATH_PARAMS: &'static [&'static str] = &["realm"];
 
     async fn admit(admin: &AdminState, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
         let caller = authenticate(admin, &incoming)?;
@@ -136,20 +148,20 @@ impl RouteRequirement<AdminState> for ClusterCall {
             let detail = "This node belongs to no running cluster: create one (woadctl cluster init), or join one";
             Problem::new(StatusCode::CONFLICT, detail).with_kind("uninitialised")
         })?;
-        let parameters =
-            incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?;
+        let OptionalRealmPath { realm } =
+            incoming.path().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?;
         let query = parse_pairs(incoming.parts.uri.query().unwrap_or_default().as_bytes());
         let query = query.map_err(|error| to_rejection(&error.into()))?;
         let bytes = read_body(&mut incoming).await?;
         let request = incoming.context.store_request();
-        let path = incoming.parts.uri.path().to_owned();
+        let uri_path = incoming.parts.uri.path().to_owned();
         Ok(Self {
             running,
             caller,
             request,
             headers: incoming.parts.headers,
-            path,
-            path_params: parameters,
+            uri_path,
+            realm_param: realm,
             query,
             bytes,
             age: ResponseAge::default(),
@@ -160,7 +172,11 @@ impl RouteRequirement<AdminState> for ClusterCall {
 impl ClusterCall {
     /// Validates the query and parses the body. Unknown, empty and repeated query parameters are rejected, because
     /// ignoring a filter would give the caller an unfiltered list.
-    pub(crate) fn parse<W, B: DeserializeOwned>(self, endpoint: &Endpoint<W>) -> Result<AdminCall<B>, Problem> {
+    pub(crate) fn parse<W, B: DeserializeOwned, P>(
+        self,
+        endpoint: &Endpoint<W>,
+        path: P,
+    ) -> Result<AdminCall<B, P>, Problem> {
         for (position, (name, value)) in self.query.iter().enumerate() {
             if !endpoint.query.contains(&name.as_str()) {
                 let known = endpoint.query.join(", ");
@@ -188,12 +204,7 @@ impl ClusterCall {
             (BodyRequirement::Optional | BodyRequirement::Required, false) => &self.bytes[..],
         };
         let body = parse(bytes).map_err(|error| bad_request(error.to_string()))?;
-        Ok(AdminCall { inner: self, body })
-    }
-
-    /// Returns the path parameter at the given zero-based position.
-    pub(crate) fn path_param(&self, position: usize) -> &str {
-        self.path_params.get(position).map_or("", String::as_str)
+        Ok(AdminCall { inner: self, path, body })
     }
 
     /// Returns the value of a query parameter, or `None` if it is missing or empty.
@@ -222,15 +233,10 @@ impl ClusterCall {
         }
     }
 
-    /// Parses the realm ID, which is the first path parameter. Realm IDs are lower case, so the parameter is
-    /// case-insensitive.
+    /// Parses the `{realm}` path parameter. Realm IDs are lower case, so the parameter is case-insensitive.
     pub(crate) fn realm_id(&self) -> Result<RealmId, Problem> {
-        RealmId::parse(&self.path_param(0).to_ascii_lowercase()).map_err(|_| realm_not_found())
-    }
-
-    /// Parses the client ID, which is the second path parameter.
-    pub(crate) fn client_id(&self) -> Result<ClientId, Problem> {
-        ClientId::parse(self.path_param(1)).map_err(|_| client_not_found())
+        let realm = self.realm_param.as_deref().ok_or_else(realm_not_found)?;
+        RealmId::parse(&realm.to_ascii_lowercase()).map_err(|_| realm_not_found())
     }
 
     /// Parses the revision in `If-Match`: an object's `revision` in double quotes (RFC 9110 §13.1.1). Returns `None` if
@@ -253,7 +259,7 @@ impl ClusterCall {
     /// Returns the request's `Idempotency-Key`, bound to a body from which the caller has removed the secrets. A fast
     /// hash of the body is stored for a day, and a password could be guessed from that hash.
     pub(crate) fn idempotency_key_for_body(&self, realm: &str, body: &[u8]) -> Result<Option<IdempotencyKey>, Problem> {
-        let key = IdempotencyKey::from_request(&self.headers, realm, self.caller.name(), &self.path, body);
+        let key = IdempotencyKey::from_request(&self.headers, realm, self.caller.name(), &self.uri_path, body);
         key.map_err(|error| bad_request(error.to_string()))
     }
 

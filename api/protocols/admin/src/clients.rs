@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
 use uuid::Builder;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::client::{CreateClientRequest, RotateSecretRequest, SHOW};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
@@ -18,6 +19,7 @@ use woad_identity::step::TransactionStep;
 use woad_identity::{ClientId, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, client_not_found};
+use crate::path::ClientPath;
 use crate::responses::CreatedResponse;
 
 fn to_client_object(client: &StoredRecord<Clients>) -> Result<ClientObject, AbortError> {
@@ -63,12 +65,12 @@ impl ClientView {
         };
         let id = &client.key.1;
         let registration = access.registration(id)?;
-        let person = registration.as_ref().map(ClientRegistration::registrant).transpose()?.flatten();
+        let user_id = registration.as_ref().map(ClientRegistration::registrant).transpose()?.flatten();
         Ok(Self {
             client: to_client_object(client)?,
             owners: access.owners(id)?.into_iter().map(name).collect::<Result<_, _>>()?,
             blocked_owners: access.blocked_owners(client)?.into_iter().map(name).collect::<Result<_, _>>()?,
-            registered_by: person.map(name).transpose()?,
+            registered_by: user_id.map(name).transpose()?,
             unused_until_ms: registration.map(|registration| registration.ends_ms).filter(|ends| *ends != 0),
         })
     }
@@ -107,6 +109,7 @@ fn choose_client_id(call: &AdminCall<CreateClientRequest<ClientPatch>>) -> Resul
     ClientId::parse(&id).map_err(|_| bad_request("client_id must be visible ASCII, at most 256 characters"))
 }
 
+/// Handles `POST /v1/realms/{realm}/clients`.
 pub(crate) async fn create(
     call: AdminCall<CreateClientRequest<ClientPatch>>,
 ) -> Result<CreatedResponse<CreateClientResponse>, Problem> {
@@ -137,6 +140,11 @@ pub(crate) async fn create(
     })
 }
 
+/// Parses the client ID in the path.
+fn parse_client_id(path: &ClientPath) -> Result<ClientId, Problem> {
+    ClientId::parse(&path.client).map_err(|_| client_not_found())
+}
+
 async fn load_client_object(call: &ClusterCall, id: &ClientId, freshness: Freshness) -> Result<ClientObject, Problem> {
     call.read_at(freshness, |view| {
         let realm = call.load_realm(view)?.key;
@@ -154,6 +162,7 @@ pub(crate) struct ClientPage {
     next: Option<String>,
 }
 
+/// Handles `GET /v1/realms/{realm}/clients`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ClientPage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after =
@@ -167,8 +176,9 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ClientPage>, Problem> {
     page.await.map(Json)
 }
 
-pub(crate) async fn show(call: AdminCall) -> Result<Json<ClientView>, Problem> {
-    let id = call.client_id()?;
+/// Handles `GET /v1/realms/{realm}/clients/{client}`.
+pub(crate) async fn show(call: AdminCall<EmptyBody, ClientPath>) -> Result<Json<ClientView>, Problem> {
+    let id = parse_client_id(&call.path)?;
     let view = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
@@ -177,8 +187,9 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ClientView>, Problem> {
     view.await.map(Json)
 }
 
-pub(crate) async fn update(call: AdminCall<ClientPatch>) -> Result<Json<ClientObject>, Problem> {
-    let id = call.client_id()?;
+/// Handles `PATCH /v1/realms/{realm}/clients/{client}`.
+pub(crate) async fn update(call: AdminCall<ClientPatch, ClientPath>) -> Result<Json<ClientObject>, Problem> {
+    let id = parse_client_id(&call.path)?;
     validate_redirect_uris(&call.body)?;
     let row =
         call.transact(|tx| Ok(client::update(tx, &call.load_realm(tx)?, &id, &call.body, &call.caller).into_result()?));
@@ -193,16 +204,18 @@ fn to_response(id: &ClientId, row: &client::Client) -> Result<Json<ClientObject>
     client_object.map(Json)
 }
 
-pub(crate) async fn enable(call: AdminCall) -> Result<Json<ClientObject>, Problem> {
-    set_active(&call, true).await
+/// Handles `POST /v1/realms/{realm}/clients/{client}/enable`.
+pub(crate) async fn enable(call: AdminCall<EmptyBody, ClientPath>) -> Result<Json<ClientObject>, Problem> {
+    set_active(&call, &call.path, true).await
 }
 
-pub(crate) async fn disable(call: AdminCall) -> Result<Json<ClientObject>, Problem> {
-    set_active(&call, false).await
+/// Handles `POST /v1/realms/{realm}/clients/{client}/disable`.
+pub(crate) async fn disable(call: AdminCall<EmptyBody, ClientPath>) -> Result<Json<ClientObject>, Problem> {
+    set_active(&call, &call.path, false).await
 }
 
-async fn set_active(call: &ClusterCall, active: bool) -> Result<Json<ClientObject>, Problem> {
-    let id = call.client_id()?;
+async fn set_active(call: &ClusterCall, path: &ClientPath, active: bool) -> Result<Json<ClientObject>, Problem> {
+    let id = parse_client_id(path)?;
     let row = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(client::set_active(tx, &realm, &id, active, &call.caller).into_result()?)
@@ -210,8 +223,9 @@ async fn set_active(call: &ClusterCall, active: bool) -> Result<Json<ClientObjec
     to_response(&id, &row.await?.value)
 }
 
-pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
-    let (realm, id) = (call.realm_id()?, call.client_id()?);
+/// Handles `DELETE /v1/realms/{realm}/clients/{client}`.
+pub(crate) async fn delete(call: AdminCall<EmptyBody, ClientPath>) -> Result<(), Problem> {
+    let (realm, id) = (call.realm_id()?, parse_client_id(&call.path)?);
     call.transact(|tx| Ok(client::delete(tx, &realm, &id, &call.caller).into_result()?)).await?;
     Ok(())
 }
@@ -224,10 +238,11 @@ pub(crate) struct RotateClientSecretResponse {
     client_secret: String,
 }
 
+/// Handles `POST /v1/realms/{realm}/clients/{client}/rotate-secret`.
 pub(crate) async fn rotate_secret(
-    call: AdminCall<RotateSecretRequest>,
+    call: AdminCall<RotateSecretRequest, ClientPath>,
 ) -> Result<Json<RotateClientSecretResponse>, Problem> {
-    let (realm, id) = (call.realm_id()?, call.client_id()?);
+    let (realm, id) = (call.realm_id()?, parse_client_id(&call.path)?);
     let ends = match call.body.end_tokens {
         Some(true) => RevocationScope::IncludingTokens,
         _ => RevocationScope::SecretOnly,

@@ -3,6 +3,7 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::email_template::EmailTemplateRequest;
 use woad_enrolment::email::overrides::{self, EmailTemplateError, EmailTemplateKey, ResolvedTemplate};
 use woad_enrolment::email::{EmailKind, RenderedEmail};
@@ -11,6 +12,7 @@ use woad_identity::DomainError;
 use woad_identity::step::TransactionStep as _;
 
 use crate::call::{AdminCall, ClusterCall};
+use crate::path::EmailTemplatePath;
 
 /// An email template, without its content.
 #[derive(Serialize, JsonSchema)]
@@ -37,15 +39,18 @@ struct TemplateVariableView {
 
 fn list_variables(kind: EmailKind) -> Vec<TemplateVariableView> {
     let common = ["organisation", "name"].map(|name| TemplateVariableView { name, optional: name == "name" });
-    let specific =
-        kind.samples().into_iter().map(|sample| TemplateVariableView { name: sample.name, optional: sample.optional });
+    let specific = kind
+        .variables()
+        .into_iter()
+        .map(|sample| TemplateVariableView { name: sample.name, optional: sample.optional });
     common.into_iter().chain(specific).collect()
 }
 
 impl EmailTemplateView {
     fn from_template(text: ResolvedTemplate) -> (Self, String) {
         let ResolvedTemplate { kind, language, is_custom: replaced, source } = text;
-        let view = Self { letter: kind.name(), language, replaced, when: kind.when(), values: list_variables(kind) };
+        let view =
+            Self { letter: kind.name(), language, replaced, when: kind.description(), values: list_variables(kind) };
         (view, source)
     }
 }
@@ -80,10 +85,11 @@ fn to_problem(error: EmailTemplateError) -> Problem {
 }
 
 /// Parses the email kind and the language in the request path.
-fn parse_template_key(call: &ClusterCall) -> Result<EmailTemplateKey, Problem> {
-    EmailTemplateKey::parse(call.path_param(1), call.path_param(2)).map_err(to_problem)
+fn parse_template_key(path: &EmailTemplatePath) -> Result<EmailTemplateKey, Problem> {
+    EmailTemplateKey::parse(&path.template, &path.language).map_err(to_problem)
 }
 
+/// Handles `GET /v1/realms/{realm}/letters`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListEmailTemplatesResponse>, Problem> {
     let all = call.read(|view| Ok(overrides::list(view, &call.load_realm(view)?.key, &call.caller)?));
     Ok(Json(ListEmailTemplatesResponse {
@@ -91,8 +97,11 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListEmailTemplatesRespo
     }))
 }
 
-pub(crate) async fn show(call: AdminCall) -> Result<Json<EmailTemplateDetailsView>, Problem> {
-    let template_key = parse_template_key(&call)?;
+/// Handles `GET /v1/realms/{realm}/letters/{letter}/{language}`.
+pub(crate) async fn show(
+    call: AdminCall<EmptyBody, EmailTemplatePath>,
+) -> Result<Json<EmailTemplateDetailsView>, Problem> {
+    let template_key = parse_template_key(&call.path)?;
     let found = call.read(|view| {
         Ok(overrides::load(view, &call.load_realm(view)?.key, &template_key, &call.caller)?.map_err(to_problem)?)
     });
@@ -100,8 +109,9 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<EmailTemplateDetailsVie
     Ok(Json(EmailTemplateDetailsView { of: summary, text }))
 }
 
-pub(crate) async fn set(call: AdminCall<EmailTemplateRequest>) -> Result<(), Problem> {
-    let template_key = parse_template_key(&call)?;
+/// Handles `PUT /v1/realms/{realm}/letters/{letter}/{language}`.
+pub(crate) async fn set(call: AdminCall<EmailTemplateRequest, EmailTemplatePath>) -> Result<(), Problem> {
+    let template_key = parse_template_key(&call.path)?;
     let set = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         Ok(overrides::set(tx, &realm, &template_key, &call.body.text, &call.caller).into_result()?)
@@ -109,8 +119,9 @@ pub(crate) async fn set(call: AdminCall<EmailTemplateRequest>) -> Result<(), Pro
     set.await.map(drop)
 }
 
-pub(crate) async fn reset(call: AdminCall) -> Result<(), Problem> {
-    let template_key = parse_template_key(&call)?;
+/// Handles `DELETE /v1/realms/{realm}/letters/{letter}/{language}`.
+pub(crate) async fn reset(call: AdminCall<EmptyBody, EmailTemplatePath>) -> Result<(), Problem> {
+    let template_key = parse_template_key(&call.path)?;
     let reset = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(overrides::reset(tx, &realm, &template_key, &call.caller).into_result()?)
@@ -118,8 +129,12 @@ pub(crate) async fn reset(call: AdminCall) -> Result<(), Problem> {
     reset.await.map(drop)
 }
 
-async fn render_preview(call: &ClusterCall, text: Option<&str>) -> Result<Json<EmailPreviewView>, Problem> {
-    let template_key = parse_template_key(call)?;
+async fn render_preview(
+    call: &ClusterCall,
+    path: &EmailTemplatePath,
+    text: Option<&str>,
+) -> Result<Json<EmailPreviewView>, Problem> {
+    let template_key = parse_template_key(path)?;
     let rendered = call.read(|view| {
         Ok(overrides::preview(view, &call.load_realm(view)?, &template_key, text, &call.caller)?.map_err(to_problem)?)
     });
@@ -127,12 +142,16 @@ async fn render_preview(call: &ClusterCall, text: Option<&str>) -> Result<Json<E
     Ok(Json(EmailPreviewView { subject, text }))
 }
 
-pub(crate) async fn preview(call: AdminCall) -> Result<Json<EmailPreviewView>, Problem> {
-    render_preview(&call, None).await
+/// Handles `GET /v1/realms/{realm}/letters/{letter}/{language}/preview`.
+pub(crate) async fn preview(call: AdminCall<EmptyBody, EmailTemplatePath>) -> Result<Json<EmailPreviewView>, Problem> {
+    render_preview(&call, &call.path, None).await
 }
 
-pub(crate) async fn preview_draft(call: AdminCall<EmailTemplateRequest>) -> Result<Json<EmailPreviewView>, Problem> {
-    render_preview(&call, Some(&call.body.text)).await
+/// Handles `POST /v1/realms/{realm}/letters/{letter}/{language}/preview`.
+pub(crate) async fn preview_draft(
+    call: AdminCall<EmailTemplateRequest, EmailTemplatePath>,
+) -> Result<Json<EmailPreviewView>, Problem> {
+    render_preview(&call, &call.path, Some(&call.body.text)).await
 }
 
 #[cfg(test)]
@@ -149,8 +168,11 @@ mod tests {
         let at = format!("{PATH}/account-suspended/en");
         let put = async |text: &str| node.call("PUT", &at, &[], &json!({ "text": text }).to_string()).await;
         assert_eq!(put("Subject: Bye\n\nBye {{ name }}").await.status, 204);
-        let shown = node.get(&at).await.json();
-        assert_eq!((&shown["replaced"], &shown["text"]), (&json!(true), &json!("Subject: Bye\n\nBye {{ name }}\n")));
+        let fetched = node.get(&at).await.json();
+        assert_eq!(
+            (&fetched["replaced"], &fetched["text"]),
+            (&json!(true), &json!("Subject: Bye\n\nBye {{ name }}\n"))
+        );
         let preview = node.get(&format!("{at}/preview")).await.json();
         assert_eq!(preview, json!({ "subject": "Bye", "text": "Bye Mira Vogt\n" }));
         let tried = node.post(&format!("{at}/preview"), r#"{"text":"Subject: A\n\n{{ user }}"}"#).await.json();

@@ -4,6 +4,7 @@ use axum::Json;
 use raft_store_core::{AbortError, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::exchange::{ExchangePolicy, ExchangeScopeRule as ScopeRuleWire};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
@@ -16,6 +17,7 @@ use woad_identity::scope::Scope;
 use woad_identity::step::TransactionStep;
 
 use crate::call::{AdminCall, bad_request, not_found};
+use crate::path::PolicyPath;
 use crate::responses::CreatedResponse;
 
 /// A token exchange policy.
@@ -80,12 +82,12 @@ fn parse_client_selector(client: Option<&str>, scope: Option<&str>) -> Result<Cl
 
 pub(crate) fn parse_fields(policy: &ExchangePolicy) -> Result<ExchangePolicyFields, Problem> {
     let rule = |name: &str| PolicyRule::from_name(name).ok_or_else(|| invalid_policy("rule must be PERMIT or DENY"));
-    let scope = |given: &ScopeRuleWire| {
-        let matching = MatchingPolicy::from_name(&given.matching);
+    let scope = |item: &ScopeRuleWire| {
+        let matching = MatchingPolicy::from_name(&item.matching);
         Ok(ScopeRule {
-            rule: rule(&given.rule)?,
+            rule: rule(&item.rule)?,
             matching: matching.ok_or_else(|| invalid_policy("matching must be EQ, PATH or REGEXP"))?,
-            scope: given.scope.clone(),
+            scope: item.scope.clone(),
         })
     };
     Ok(ExchangePolicyFields {
@@ -97,6 +99,7 @@ pub(crate) fn parse_fields(policy: &ExchangePolicy) -> Result<ExchangePolicyFiel
     })
 }
 
+/// Handles `POST /v1/realms/{realm}/exchange-policies`.
 pub(crate) async fn create(call: AdminCall<ExchangePolicy>) -> Result<CreatedResponse<ExchangePolicyView>, Problem> {
     let (realm, fields) = (call.realm_id()?, parse_fields(&call.body)?);
     let key = call.idempotency_key(realm.as_str())?;
@@ -124,6 +127,7 @@ pub(crate) struct ListExchangePoliciesResponse {
     exchange_policies: Vec<ExchangePolicyView>,
 }
 
+/// Handles `GET /v1/realms/{realm}/exchange-policies`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListExchangePoliciesResponse>, Problem> {
     let all = call.read(|view| {
         let realm = call.load_realm(view)?.key;
@@ -133,8 +137,9 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListExchangePoliciesRes
     Ok(Json(ListExchangePoliciesResponse { exchange_policies: all.await? }))
 }
 
-pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
-    let id = call.path_param(1).parse().map(ExchangePolicyId).map_err(|_| policy_not_found())?;
+/// Handles `DELETE /v1/realms/{realm}/exchange-policies/{policy}`.
+pub(crate) async fn delete(call: AdminCall<EmptyBody, PolicyPath>) -> Result<(), Problem> {
+    let id = call.path.policy.parse().map(ExchangePolicyId).map_err(|_| policy_not_found())?;
     let deleted = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(policy::delete(tx, &realm, id, &call.caller).into_result()?)

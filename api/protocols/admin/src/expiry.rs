@@ -105,11 +105,13 @@ async fn load_page(call: &ClusterCall) -> Result<(Vec<ExpiryListEntry>, Option<S
     Ok((found, next))
 }
 
+/// Handles `GET /v1/realms/{realm}/lifecycle`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ExpiryPage>, Problem> {
     let (expiries, next) = load_page(&call).await?;
     Ok(Json(ExpiryPage { ends: expiries.into_iter().map(ExpiryView::from).collect(), next }))
 }
 
+/// Handles `POST /v1/realms/{realm}/lifecycle/go-on`.
 pub(crate) async fn approve(call: AdminCall) -> Result<Json<ApproveExpiriesResponse>, Problem> {
     let (expiries, next) = load_page(&call).await?;
     let waiting: Vec<_> = expiries
@@ -124,6 +126,7 @@ pub(crate) async fn approve(call: AdminCall) -> Result<Json<ApproveExpiriesRespo
     Ok(Json(ApproveExpiriesResponse { approved: approved.await?.value, next }))
 }
 
+/// Handles `POST /v1/realms/{realm}/lifecycle/spare`.
 pub(crate) async fn exempt(call: AdminCall<ExemptRequest>) -> Result<(), Problem> {
     let exempted = call.transact(|tx| {
         let realm = call.load_realm(tx)?;

@@ -170,6 +170,7 @@ fn default_grant_type(client: &Client, has_user: bool) -> GrantType {
     }
 }
 
+/// Handles `POST /v1/realms/{realm}/explain-token`.
 pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Result<Json<TokenExplanationView>, Problem> {
     let bad = |detail: String| bad_request(detail).with_kind("invalid-request");
     let body = &call.body;

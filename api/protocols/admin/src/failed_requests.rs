@@ -4,10 +4,12 @@ use axum::Json;
 use http::StatusCode;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use woad_admin_api::EmptyBody;
 use woad_http::Problem;
 
 use crate::call::AdminCall;
 use crate::node_query::NodeQuery;
+use crate::path::FailedRequestPath;
 
 /// A node's record of a failed request.
 #[derive(Deserialize)]
@@ -38,8 +40,9 @@ pub(crate) struct FailedRequestView {
     reasons: Vec<String>,
 }
 
-pub(crate) async fn explain(call: AdminCall) -> Result<Json<FailedRequestView>, Problem> {
-    let reference = call.path_param(0).trim().to_ascii_lowercase();
+/// Handles `GET /v1/errors/{reference}`.
+pub(crate) async fn explain(call: AdminCall<EmptyBody, FailedRequestPath>) -> Result<Json<FailedRequestView>, Problem> {
+    let reference = call.path.reference.trim().to_ascii_lowercase();
     let responses = NodeQuery::FailedRequest(&reference).broadcast(&*call.running.control).await;
     let parse_record = |(node, text): (raft_store_core::NodeId, String)| {
         let FailedRequestRecord { id, at_ms, method, route, status, reasons } = serde_json::from_str(&text).ok()?;

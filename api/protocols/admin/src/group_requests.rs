@@ -7,7 +7,7 @@ use serde::Serialize;
 use woad_admin_api::group_request::{ApproveGroupRequest, RejectGroupRequest};
 use woad_enrolment::group_request::{
     GroupRequestDecision, GroupRequestFilter, GroupRequestNotFoundError, ResolvedGroupRequest, build_view, decide,
-    list as found,
+    list as list_requests,
 };
 use woad_http::Problem;
 use woad_identity::group_request::{GroupRequestState, GroupRequests};
@@ -16,6 +16,7 @@ use woad_identity::{DomainError, RequestId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, realm_not_found};
 use crate::groups::GroupRef;
+use crate::path::GroupRequestPath;
 use crate::users::UserRef;
 
 /// A request to join a group.
@@ -70,7 +71,7 @@ pub(crate) struct ListGroupRequestsResponse {
 /// Lists group requests. Without a user, group or state filter, lists the pending requests.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListGroupRequestsResponse>, Problem> {
     let (user, group, state) = (call.query_param("user"), call.query_param("group"), call.query_param("state"));
-    let parse_state = |state: &str| GroupRequestState::ALL.into_iter().find(|known| known.name() == state);
+    let parse_state = |state: &str| GroupRequestState::ALL.into_iter().find(|candidate| candidate.name() == state);
     let state = match state {
         Some(state) => {
             Some(parse_state(state).ok_or_else(|| bad_request("state must be pending, approved or refused"))?)
@@ -87,19 +88,25 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListGroupRequestsRespon
         let group = group.map(|group| GroupRef::parse_lenient(group).load(access)).transpose()?;
         let group_name = group.map(|group| access.full_name(group.key.1)).transpose()?.flatten();
         let filter = GroupRequestFilter { user_name, group_name, state };
-        let found =
-            found(view, &realm, &filter, &call.caller)?.map_err(|error| Problem::from(DomainError::from(error)))?;
+        let found = list_requests(view, &realm, &filter, &call.caller)?
+            .map_err(|error| Problem::from(DomainError::from(error)))?;
         Ok(found.into_iter().map(GroupRequestView::from).collect())
     });
     Ok(Json(ListGroupRequestsResponse { requests: requests.await? }))
 }
 
-pub(crate) async fn approve(call: AdminCall<ApproveGroupRequest>) -> Result<Json<GroupRequestView>, Problem> {
-    apply_decision(&call, &GroupRequestDecision::Approve { ends_ms: call.body.ends_ms }).await
+/// Handles `POST /v1/realms/{realm}/group-requests/{request}/approve`.
+pub(crate) async fn approve(
+    call: AdminCall<ApproveGroupRequest, GroupRequestPath>,
+) -> Result<Json<GroupRequestView>, Problem> {
+    apply_decision(&call, &call.path, &GroupRequestDecision::Approve { ends_ms: call.body.ends_ms }).await
 }
 
-pub(crate) async fn reject(call: AdminCall<RejectGroupRequest>) -> Result<Json<GroupRequestView>, Problem> {
-    apply_decision(&call, &GroupRequestDecision::Reject { reason: call.body.reason.clone() }).await
+/// Handles `POST /v1/realms/{realm}/group-requests/{request}/refuse`.
+pub(crate) async fn reject(
+    call: AdminCall<RejectGroupRequest, GroupRequestPath>,
+) -> Result<Json<GroupRequestView>, Problem> {
+    apply_decision(&call, &call.path, &GroupRequestDecision::Reject { reason: call.body.reason.clone() }).await
 }
 
 fn request_not_found() -> Problem {
@@ -108,9 +115,10 @@ fn request_not_found() -> Problem {
 
 async fn apply_decision(
     call: &ClusterCall,
+    path: &GroupRequestPath,
     decision: &GroupRequestDecision,
 ) -> Result<Json<GroupRequestView>, Problem> {
-    let id = RequestId::parse(call.path_param(1)).map_err(|_| request_not_found())?;
+    let id = RequestId::parse(&path.request).map_err(|_| request_not_found())?;
     let random = call.random_bytes()?;
     let result: StoreResponse<StoredRecord<GroupRequests>> = call
         .transact(|tx| {

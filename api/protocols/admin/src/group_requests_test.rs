@@ -42,13 +42,13 @@ async fn requests_are_listed_approved_and_rejected() {
     assert_eq!(list_requests(&node, "").await, ["alice pending", "bob pending"]);
     let approved = node.post(&format!("{REQUESTS}/{alice}/approve"), "").await;
     assert_eq!((approved.status.as_u16(), approved.json()["state"].as_str()), (200, Some("approved")));
-    let refuse = async |id: &str, reason: &str| {
+    let reject = async |id: &str, reason: &str| {
         node.post(&format!("{REQUESTS}/{id}/refuse"), &json!({ "reason": reason }).to_string()).await
     };
-    assert_eq!(refuse(&alice, "x").await.problem(), (409, "already-decided".to_owned()));
-    assert_eq!(refuse(&bob, " ").await.problem(), (400, "invalid-reason".to_owned()));
-    assert_eq!(refuse(&bob, "Not yet.").await.json()["reason"], "Not yet.");
-    assert_eq!(refuse("x", "x").await.problem(), (404, "no-such-request".to_owned()));
+    assert_eq!(reject(&alice, "x").await.problem(), (409, "already-decided".to_owned()));
+    assert_eq!(reject(&bob, " ").await.problem(), (400, "invalid-reason".to_owned()));
+    assert_eq!(reject(&bob, "Not yet.").await.json()["reason"], "Not yet.");
+    assert_eq!(reject("x", "x").await.problem(), (404, "no-such-request".to_owned()));
     assert!(list_requests(&node, "").await.is_empty());
     assert_eq!(list_requests(&node, "?group=team").await, ["alice approved", "bob refused"]);
     assert_eq!(list_requests(&node, "?user=BOB&state=refused").await, ["bob refused"]);

@@ -117,8 +117,8 @@ async fn membership_propagates_to_parents_and_removal_to_subgroups() {
     let added = node.call("PUT", &group_path("a/b/c", "/members/name:alice"), &[], "").await.json();
     assert_eq!((&added["user_name"], &added["added"]), (&json!("alice"), &json!(true)));
     assert_eq!(node.call("PUT", &group_path("a/b", "/members/name:alice"), &[], "").await.json()["added"], false);
-    let span = r#"{"starts_ms":1700000000000,"ends_ms":1900000000000}"#;
-    let bob = node.call("PUT", &group_path("a/b", "/members/name:bob"), &[], span).await.json();
+    let period = r#"{"starts_ms":1700000000000,"ends_ms":1900000000000}"#;
+    let bob = node.call("PUT", &group_path("a/b", "/members/name:bob"), &[], period).await.json();
     assert_eq!((&bob["ends_ms"], bob.get("starts_ms").is_some()), (&json!(1_900_000_000_000_u64), true));
     for group in ["a", "a/b"] {
         assert_eq!(list_member_names(&node, group).await, ["alice", "bob"], "{group}");
@@ -282,12 +282,12 @@ async fn a_token_is_explained_scope_by_scope() {
     let path = "/v1/realms/vo/explain-token";
     let ask =
         json!({"client": "c", "user": "alice", "scope": "openid storage.read:/x scim:read profile", "audience": ["a"]});
-    let told = node.post(path, &ask.to_string()).await.json();
+    let response = node.post(path, &ask.to_string()).await.json();
     assert_eq!(
-        (&told["verdict"], &told["scope"], &told["audience"]),
+        (&response["verdict"], &response["scope"], &response["audience"]),
         (&json!("issued"), &json!("openid profile"), &json!(["a"]))
     );
-    let scopes = told["scopes"].as_array().unwrap();
+    let scopes = response["scopes"].as_array().unwrap();
     let outcome = |place: usize| (scopes[place]["scope"].as_str().unwrap(), scopes[place]["outcome"].as_str().unwrap());
     assert_eq!(outcome(0), ("openid", "granted"));
     assert_eq!(outcome(1), ("storage.read:/x", "dropped"));

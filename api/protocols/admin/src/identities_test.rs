@@ -82,7 +82,7 @@ async fn primary_identity_can_be_chosen() {
     two["primary"] = json!(true);
     let fetched = post(&node, "alice", "certificates", two.clone()).await.json();
     let primary = |fetched: &Value| -> Vec<bool> {
-        fetched["certificates"].as_array().unwrap().iter().map(|one| one["primary"].as_bool().unwrap()).collect()
+        fetched["certificates"].as_array().unwrap().iter().map(|item| item["primary"].as_bool().unwrap()).collect()
     };
     assert_eq!(primary(&fetched), [false, true]);
     let fetched = post(&node, "alice", "certificates/remove", two).await.json();
@@ -111,8 +111,8 @@ async fn invalid_identity_is_rejected() {
         assert_eq!(response.problem(), (400, kind.to_owned()), "{list} {body}: {}", response.text);
         assert!(!response.text.contains("s3cret"), "{}", response.text);
     }
-    let nobody = post(&node, "bob", "ssh-keys", json!({ "value": KEY })).await;
-    assert_eq!(nobody.problem(), (404, "no-such-user".to_owned()));
+    let unknown = post(&node, "bob", "ssh-keys", json!({ "value": KEY })).await;
+    assert_eq!(unknown.problem(), (404, "no-such-user".to_owned()));
     let full = (0..20).map(|n| json!({"kind": "oidc", "issuer": "i", "subject": n.to_string()}));
     for account in full {
         assert_eq!(post(&node, "alice", "linked", account).await.status, 200);
@@ -159,8 +159,8 @@ async fn setting_one_attribute_or_label_keeps_the_others() {
         let response = put(rest, body).await;
         assert_eq!(response.problem(), (400, kind.to_owned()), "{rest} {body}: {}", response.text);
     }
-    let nobody = node.call("DELETE", &user_path("bob", "attributes/a"), &[], "").await;
-    assert_eq!(nobody.problem(), (404, "no-such-user".to_owned()));
+    let unknown = node.call("DELETE", &user_path("bob", "attributes/a"), &[], "").await;
+    assert_eq!(unknown.problem(), (404, "no-such-user".to_owned()));
 }
 
 /// As in INDIGO IAM, an email address supplied by an administrator or an import is treated as already checked.

@@ -4,6 +4,7 @@ use axum::Json;
 use raft_store_core::Revision;
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::identity_source::{
     CreateScimKeyRequest, CreateSourceRequest, MoveUserRequest, SHOW, SourceSettingValues, SyncSourceRequest,
     TestSourceRequest, UpdateSourceRequest,
@@ -18,6 +19,7 @@ use woad_identity_sources::lint::LintFinding;
 use woad_identity_sources::{LOCAL, MappingPreview, SourceChange, SourceConfig, SourceView, scim_keys, sync_runs};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::path::{ScimKeyPath, SourcePath, UserPath};
 use crate::responses::CreatedResponse;
 use crate::users::{UserRef, UserView};
 
@@ -79,6 +81,7 @@ async fn save(call: &ClusterCall, id: &SourceId, change: &SourceChange, untested
     load_status(call, id).await
 }
 
+/// Handles `POST /v1/realms/{realm}/identity-managers`.
 pub(crate) async fn create(call: AdminCall<CreateSourceRequest>) -> Result<CreatedResponse<SourceView>, Problem> {
     let invalid_id = |_| {
         bad_request("id must be at most 32 lower-case letters, digits and inner hyphens, and must not be local or new")
@@ -98,9 +101,10 @@ pub(crate) async fn create(call: AdminCall<CreateSourceRequest>) -> Result<Creat
     })
 }
 
-pub(crate) async fn update(call: AdminCall<UpdateSourceRequest>) -> Result<Json<SourceView>, Problem> {
+/// Handles `PATCH /v1/realms/{realm}/identity-managers/{manager}`.
+pub(crate) async fn update(call: AdminCall<UpdateSourceRequest, SourcePath>) -> Result<Json<SourceView>, Problem> {
     let change = build_change(None, &call.body.settings, call.if_match()?);
-    save(&call, &parse_source_id(call.path_param(1))?, &change, call.body.untested).await.map(Json)
+    save(&call, &parse_source_id(&call.path.source)?, &change, call.body.untested).await.map(Json)
 }
 
 /// The identity sources of a realm.
@@ -110,32 +114,39 @@ pub(crate) struct ListIdentitySourcesResponse {
     identity_managers: Vec<SourceView>,
 }
 
+/// Handles `GET /v1/realms/{realm}/identity-managers`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListIdentitySourcesResponse>, Problem> {
     let all =
         call.read(|view| Ok(woad_identity_sources::list_source_views(view, &call.load_realm(view)?, &call.caller)?));
     Ok(Json(ListIdentitySourcesResponse { identity_managers: all.await? }))
 }
 
-pub(crate) async fn show(call: AdminCall) -> Result<Json<SourceView>, Problem> {
-    load_status(&call, &parse_source_id(call.path_param(1))?).await.map(Json)
+/// Handles `GET /v1/realms/{realm}/identity-managers/{manager}`.
+pub(crate) async fn show(call: AdminCall<EmptyBody, SourcePath>) -> Result<Json<SourceView>, Problem> {
+    load_status(&call, &parse_source_id(&call.path.source)?).await.map(Json)
 }
 
-pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
-    let (realm, id) = (call.realm_id()?, parse_source_id(call.path_param(1))?);
+/// Handles `DELETE /v1/realms/{realm}/identity-managers/{manager}`.
+pub(crate) async fn delete(call: AdminCall<EmptyBody, SourcePath>) -> Result<(), Problem> {
+    let (realm, id) = (call.realm_id()?, parse_source_id(&call.path.source)?);
     call.transact(|tx| Ok(woad_identity_sources::delete(tx, (&realm, &id), &call.caller).into_result()?))
         .await
         .map(drop)
 }
 
-pub(crate) async fn test(call: AdminCall<TestSourceRequest>) -> Result<Json<ConnectionTestResponse>, Problem> {
+/// Handles `POST /v1/realms/{realm}/identity-managers/{manager}/test`.
+pub(crate) async fn test(
+    call: AdminCall<TestSourceRequest, SourcePath>,
+) -> Result<Json<ConnectionTestResponse>, Problem> {
     let change = build_change(call.body.preset.as_deref(), &call.body.settings, None);
-    let (realm, id) = (call.realm_id()?, parse_source_id(call.path_param(1))?);
+    let (realm, id) = (call.realm_id()?, parse_source_id(&call.path.source)?);
     flatten_result(connection_test::run(&build_request_context(&call).await?, (&realm, &id), &change).await).map(Json)
 }
 
-pub(crate) async fn preview(call: AdminCall<TestSourceRequest>) -> Result<Json<MappingPreview>, Problem> {
+/// Handles `POST /v1/realms/{realm}/identity-managers/{manager}/preview`.
+pub(crate) async fn preview(call: AdminCall<TestSourceRequest, SourcePath>) -> Result<Json<MappingPreview>, Problem> {
     let change = build_change(call.body.preset.as_deref(), &call.body.settings, None);
-    let (realm, id) = (call.realm_id()?, parse_source_id(call.path_param(1))?);
+    let (realm, id) = (call.realm_id()?, parse_source_id(&call.path.source)?);
     flatten_result(
         connection_test::preview(&build_request_context(&call).await?, (&realm, &id), &change, &call.body.person).await,
     )
@@ -150,11 +161,12 @@ pub(crate) struct SyncIdentitySourceResponse {
     run: u64,
 }
 
+/// Handles `POST /v1/realms/{realm}/identity-managers/{manager}/sync`.
 pub(crate) async fn synchronise(
-    call: AdminCall<SyncSourceRequest>,
+    call: AdminCall<SyncSourceRequest, SourcePath>,
 ) -> Result<Json<SyncIdentitySourceResponse>, Problem> {
     let (realm, id, options) =
-        (call.realm_id()?, parse_source_id(call.path_param(1))?, (call.body.dry_run, call.body.suspend_up_to));
+        (call.realm_id()?, parse_source_id(&call.path.source)?, (call.body.dry_run, call.body.suspend_up_to));
     let requested = call
         .transact(|tx| Ok(sync_runs::request_sync(tx, (&realm, &id), options, &call.caller).into_result()?))
         .await?;
@@ -171,8 +183,9 @@ pub(crate) struct SourceUserPage {
     next: Option<String>,
 }
 
-pub(crate) async fn list_users(call: AdminCall) -> Result<Json<SourceUserPage>, Problem> {
-    let (id, count) = (parse_source_id(call.path_param(1))?, call.page_size(MAX_PAGE)?);
+/// Handles `GET /v1/realms/{realm}/identity-managers/{manager}/people`.
+pub(crate) async fn list_users(call: AdminCall<EmptyBody, SourcePath>) -> Result<Json<SourceUserPage>, Problem> {
+    let (id, count) = (parse_source_id(&call.path.source)?, call.page_size(MAX_PAGE)?);
     let after = call
         .query_param("after")
         .map(UserId::parse)
@@ -199,26 +212,29 @@ pub(crate) struct CreateScimKeyResponse {
     scim_url: Option<String>,
 }
 
+/// Handles `POST /v1/realms/{realm}/identity-managers/{manager}/scim-keys`.
 pub(crate) async fn create_key(
-    call: AdminCall<CreateScimKeyRequest>,
+    call: AdminCall<CreateScimKeyRequest, SourcePath>,
 ) -> Result<CreatedResponse<CreateScimKeyResponse>, Problem> {
     let (realm, id, key) =
-        (call.realm_id()?, parse_source_id(call.path_param(1))?, OpaqueToken::from_random(&call.random_bytes()?));
+        (call.realm_id()?, parse_source_id(&call.path.source)?, OpaqueToken::from_random(&call.random_bytes()?));
     let (scim_url, lifetime_ms) = (load_status(&call, &id).await?.scim_url, u64::from(call.body.valid_seconds) * 1000);
     call.transact(|tx| Ok(scim_keys::add(tx, (&realm, &id), (&key, lifetime_ms), &call.caller).into_result()?)).await?;
     let body = CreateScimKeyResponse { id: scim_keys::format_id(&key.hash()), key: key.reveal().to_owned(), scim_url };
     Ok(CreatedResponse { location: None, replayed: false, body })
 }
 
-pub(crate) async fn delete_key(call: AdminCall) -> Result<(), Problem> {
-    let (realm, id) = (call.realm_id()?, parse_source_id(call.path_param(1))?);
-    call.transact(|tx| Ok(scim_keys::remove(tx, (&realm, &id), call.path_param(2), &call.caller).into_result()?))
+/// Handles `DELETE /v1/realms/{realm}/identity-managers/{manager}/scim-keys/{key}`.
+pub(crate) async fn delete_key(call: AdminCall<EmptyBody, ScimKeyPath>) -> Result<(), Problem> {
+    let (realm, id) = (call.realm_id()?, parse_source_id(&call.path.source)?);
+    call.transact(|tx| Ok(scim_keys::remove(tx, (&realm, &id), &call.path.key, &call.caller).into_result()?))
         .await
         .map(drop)
 }
 
-pub(crate) async fn move_user(call: AdminCall<MoveUserRequest>) -> Result<(), Problem> {
-    let (user, MoveUserRequest { to, external_id }) = (UserRef::parse(call.path_param(1))?, &call.body);
+/// Handles `PUT /v1/realms/{realm}/users/{user}/identity-manager`.
+pub(crate) async fn move_user(call: AdminCall<MoveUserRequest, UserPath>) -> Result<(), Problem> {
+    let (user, MoveUserRequest { to, external_id }) = (UserRef::parse(&call.path.user)?, &call.body);
     let to = (!to.eq_ignore_ascii_case(LOCAL)).then(|| parse_source_id(to)).transpose()?;
     let moved = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
@@ -239,6 +255,7 @@ pub(crate) struct LintGroupsResponse {
     next: Option<String>,
 }
 
+/// Handles `GET /v1/realms/{realm}/personal-group-names`.
 pub(crate) async fn lint(call: AdminCall) -> Result<Json<LintGroupsResponse>, Problem> {
     let after = call
         .query_param("after")

@@ -4,6 +4,7 @@ use axum::Json;
 use raft_store_core::{AbortError, Freshness};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::invitation::CreateInvitationRequest;
 use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::invitation::{self, NewInvitation, ResolvedInvitation};
@@ -14,6 +15,7 @@ use woad_identity::{InvitationId, outbox};
 
 use crate::call::{AdminCall, ClusterCall, not_found};
 use crate::groups::GroupRef;
+use crate::path::InvitationPath;
 use crate::responses::CreatedResponse;
 
 /// An invitation that has not been accepted yet.
@@ -72,8 +74,8 @@ fn invitation_not_found() -> Problem {
     not_found("invitation", "no-such-invitation")
 }
 
-fn parse_id(call: &ClusterCall) -> Result<InvitationId, Problem> {
-    InvitationId::parse(call.path_param(1)).map_err(|_| invitation_not_found())
+fn parse_id(path: &InvitationPath) -> Result<InvitationId, Problem> {
+    InvitationId::parse(&path.invitation).map_err(|_| invitation_not_found())
 }
 
 async fn load_views(call: &ClusterCall, fresh: Freshness) -> Result<Vec<InvitationView>, Problem> {
@@ -89,10 +91,12 @@ async fn load_view(call: &ClusterCall, id: &str, fresh: Freshness) -> Result<Inv
     load_views(call, fresh).await?.into_iter().find(|entry| entry.id == id).ok_or_else(invitation_not_found)
 }
 
+/// Handles `GET /v1/realms/{realm}/invitations`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListInvitationsResponse>, Problem> {
     Ok(Json(ListInvitationsResponse { invitations: load_views(&call, call.freshness()).await? }))
 }
 
+/// Handles `POST /v1/realms/{realm}/invitations`.
 pub(crate) async fn invite(
     call: AdminCall<CreateInvitationRequest>,
 ) -> Result<CreatedResponse<InvitationView>, Problem> {
@@ -122,8 +126,9 @@ pub(crate) async fn invite(
     Ok(CreatedResponse { location: None, replayed, body })
 }
 
-pub(crate) async fn resend(call: AdminCall) -> Result<Json<InvitationView>, Problem> {
-    let (id, fresh) = (parse_id(&call)?, LinkRandomness::new(call.random_bytes()?, call.random_bytes()?));
+/// Handles `POST /v1/realms/{realm}/invitations/{invitation}/resend`.
+pub(crate) async fn resend(call: AdminCall<EmptyBody, InvitationPath>) -> Result<Json<InvitationView>, Problem> {
+    let (id, fresh) = (parse_id(&call.path)?, LinkRandomness::new(call.random_bytes()?, call.random_bytes()?));
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         Ok(invitation::resend(tx, &realm, id, &fresh, &call.caller).into_result()?)
@@ -132,8 +137,9 @@ pub(crate) async fn resend(call: AdminCall) -> Result<Json<InvitationView>, Prob
     load_view(&call, &id.to_string(), Freshness::AtLeast(revision)).await.map(Json)
 }
 
-pub(crate) async fn approve(call: AdminCall) -> Result<(), Problem> {
-    let (id, random) = (parse_id(&call)?, call.random_bytes()?);
+/// Handles `POST /v1/realms/{realm}/invitations/{invitation}/approve`.
+pub(crate) async fn approve(call: AdminCall<EmptyBody, InvitationPath>) -> Result<(), Problem> {
+    let (id, random) = (parse_id(&call.path)?, call.random_bytes()?);
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         Ok(invitation::approve_claim(tx, &realm, id, random, &call.caller).into_result()?)
@@ -141,8 +147,9 @@ pub(crate) async fn approve(call: AdminCall) -> Result<(), Problem> {
     result.await.map(drop)
 }
 
-pub(crate) async fn reject(call: AdminCall) -> Result<(), Problem> {
-    let id = parse_id(&call)?;
+/// Handles `POST /v1/realms/{realm}/invitations/{invitation}/refuse`.
+pub(crate) async fn reject(call: AdminCall<EmptyBody, InvitationPath>) -> Result<(), Problem> {
+    let id = parse_id(&call.path)?;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(invitation::reject_claim(tx, &realm, id, &call.caller).into_result()?)
@@ -150,8 +157,9 @@ pub(crate) async fn reject(call: AdminCall) -> Result<(), Problem> {
     result.await.map(drop)
 }
 
-pub(crate) async fn revoke(call: AdminCall) -> Result<(), Problem> {
-    let id = parse_id(&call)?;
+/// Handles `DELETE /v1/realms/{realm}/invitations/{invitation}`.
+pub(crate) async fn revoke(call: AdminCall<EmptyBody, InvitationPath>) -> Result<(), Problem> {
+    let id = parse_id(&call.path)?;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(invitation::revoke(tx, &realm, id, &call.caller).into_result()?)

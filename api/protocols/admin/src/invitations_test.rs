@@ -27,12 +27,12 @@ async fn invitation_is_created_listed_resent_and_revoked() {
     assert_eq!(node.call("POST", INVITATIONS, &key, &body).await.json(), created, "sent twice, it invites once");
     let listed = node.get(INVITATIONS).await.json();
     assert_eq!(listed["invitations"], json!([created]));
-    let one = format!("{INVITATIONS}/{}", created["id"].as_str().unwrap());
-    assert_eq!(node.post(&format!("{one}/resend"), "").await.status, 200);
-    assert_eq!(node.post(&format!("{one}/approve"), "").await.problem(), (404, "no-such-invitation".to_owned()));
-    assert_eq!(node.call("DELETE", &one, &[], "").await.status, 204);
+    let item_path = format!("{INVITATIONS}/{}", created["id"].as_str().unwrap());
+    assert_eq!(node.post(&format!("{item_path}/resend"), "").await.status, 200);
+    assert_eq!(node.post(&format!("{item_path}/approve"), "").await.problem(), (404, "no-such-invitation".to_owned()));
+    assert_eq!(node.call("DELETE", &item_path, &[], "").await.status, 204);
     assert_eq!(node.get(INVITATIONS).await.json()["invitations"], json!([]));
-    assert_eq!(node.call("DELETE", &one, &[], "").await.problem(), (404, "no-such-invitation".to_owned()));
+    assert_eq!(node.call("DELETE", &item_path, &[], "").await.problem(), (404, "no-such-invitation".to_owned()));
 }
 
 #[tokio::test]

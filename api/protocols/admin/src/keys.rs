@@ -5,6 +5,7 @@ use raft_store_core::AbortError;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::realm::{ImportKeysRequest, RotateKeyRequest};
 use woad_http::services::RandomError;
 use woad_http::{Problem, UnavailableError};
@@ -13,6 +14,7 @@ use woad_identity::keys::{self, GeneratedKey, SigningAlg, generate};
 use woad_identity::step::TransactionStep;
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::path::SigningKeyPath;
 
 /// Generates one key for each algorithm. An RSA key takes a few hundred milliseconds, so this runs on a blocking
 /// thread.
@@ -50,6 +52,7 @@ pub(crate) struct ListSigningKeysResponse {
     keys: Vec<SigningKeyView>,
 }
 
+/// Handles `GET /v1/realms/{realm}/keys`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListSigningKeysResponse>, Problem> {
     load_keys(&call).await.map(Json)
 }
@@ -119,9 +122,9 @@ pub(crate) async fn allow_eddsa(call: AdminCall) -> Result<Json<ListSigningKeysR
 }
 
 /// Removes a key from the key set, which invalidates every token that it signed.
-pub(crate) async fn revoke_key(call: AdminCall) -> Result<(), Problem> {
+pub(crate) async fn revoke_key(call: AdminCall<EmptyBody, SigningKeyPath>) -> Result<(), Problem> {
     let key_not_found = || not_found("signing key", "no-such-key");
-    let (realm, kid) = (call.realm_id()?, Kid::parse(call.path_param(1)).map_err(|_| key_not_found())?);
+    let (realm, kid) = (call.realm_id()?, Kid::parse(&call.path.kid).map_err(|_| key_not_found())?);
     let revoked = call.transact(|tx| {
         call.load_realm(tx)?;
         Ok(keys::revoke(tx, &realm, &kid, &call.caller).into_result()?)

@@ -48,6 +48,7 @@ mod operator;
 mod outbox;
 #[cfg(test)]
 mod outbox_test;
+mod path;
 mod realms;
 #[cfg(test)]
 mod references_test;
@@ -79,9 +80,9 @@ use std::sync::Arc;
 
 use axum::Router;
 use woad_admin_api::{
-    aup as of_rules, backup, client, cluster as of_cluster, email_template, erasure as of_erasure, exchange, group,
-    group_request, identity_source, invitation, lifecycle as of_lifecycle, outbox as of_outbox, realm, registration,
-    role, scope, scope_policy, settings as of_settings, user, voms as of_voms,
+    aup as aup_api, backup, client, cluster as cluster_api, email_template, erasure as erasure_api, exchange, group,
+    group_request, identity_source, invitation, lifecycle as lifecycle_api, outbox as outbox_api, realm, registration,
+    role, scope, scope_policy, settings as settings_api, user, voms as voms_api,
 };
 use woad_http::{ErrorFormat, Metrics, Routes, middleware};
 
@@ -128,44 +129,44 @@ pub fn routes() -> Routes<AdminState> {
 
 fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .with_node(&of_cluster::INIT, cluster::init)
-        .with_node_body(&of_cluster::JOIN, cluster::join)
-        .with(of_cluster::STATUS, cluster::status::show)
-        .with(of_cluster::CONFIRM_CUSTODY, cluster::confirm_custody)
-        .with(of_cluster::REVERTED_RESTRICTIONS, cluster::reverted::list)
-        .with(of_cluster::ACKNOWLEDGE_REVERTED, cluster::reverted::acknowledge)
-        .with(of_cluster::CREATE_JOIN_TOKEN, cluster::create_join_token)
-        .with(of_cluster::REMOVE, cluster::remove)
-        .with(of_cluster::PROMOTE, cluster::roles::promote)
-        .with(of_cluster::DEMOTE, cluster::roles::demote)
-        .with(of_cluster::ROTATE_KEY, cluster::rotate_key)
-        .with(of_cluster::ROTATE_CA, cluster::rotate_ca)
-        .with(of_cluster::FINISH_ROTATION, cluster::finish_rotation)
-        .with(of_cluster::TRANSFER, cluster::transfer_leadership)
-        .with(of_cluster::PLAN_UPGRADE, cluster::plan_upgrade)
-        .with(of_cluster::FINALISE_UPGRADE, cluster::finalise_upgrade)
-        .with(of_cluster::CONSISTENCY, cluster::consistency::show)
-        .with(of_cluster::VERIFY, cluster::consistency::verify)
-        .with(of_cluster::STATS, cluster::stats::show)
-        .with(of_cluster::PROGRAMS, cluster::binaries::show)
-        .with(of_cluster::RESTART, cluster::binaries::restart)
-        .with(of_cluster::SUPPORT, cluster::support::show)
-        .with(of_cluster::LOG_LEVELS, log_level::show)
-        .with(of_cluster::SET_LOG_LEVEL, log_level::set)
-        .with(of_cluster::EXPLAIN_ERROR, failed_requests::explain)
-        .with(of_cluster::EVENTS, audit::list_cluster_events)
-        .with(of_cluster::SEARCH_EVENTS, audit_search::search_cluster)
-        .with(of_cluster::SET_EVENT_RETENTION, audit::set_cluster_retention)
-        .with(of_cluster::ERASE_EVENT, audit::erase_cluster_event)
-        .with(of_cluster::REALM_EVENTS, audit::list_realm_events)
-        .with(of_cluster::SEARCH_REALM_EVENTS, audit_search::search_realm)
-        .with(of_cluster::SET_REALM_EVENT_RETENTION, audit::set_realm_retention)
-        .with(of_cluster::ERASE_REALM_EVENT, audit::erase_realm_event)
-        .with(of_outbox::TEST, outbox::send_test)
-        .with(of_outbox::LIST, outbox::list)
-        .with(of_outbox::SHOW, outbox::show)
-        .with(of_outbox::RETRY, outbox::retry)
-        .with(of_outbox::DROP, outbox::discard)
+        .with_node(&cluster_api::INIT, cluster::init)
+        .with_node_body(&cluster_api::JOIN, cluster::join)
+        .with(cluster_api::STATUS, cluster::status::show)
+        .with(cluster_api::CONFIRM_CUSTODY, cluster::confirm_custody)
+        .with(cluster_api::REVERTED_RESTRICTIONS, cluster::reverted::list)
+        .with(cluster_api::ACKNOWLEDGE_REVERTED, cluster::reverted::acknowledge)
+        .with(cluster_api::CREATE_JOIN_TOKEN, cluster::create_join_token)
+        .with(cluster_api::REMOVE, cluster::remove)
+        .with(cluster_api::PROMOTE, cluster::roles::promote)
+        .with(cluster_api::DEMOTE, cluster::roles::demote)
+        .with(cluster_api::ROTATE_KEY, cluster::rotate_key)
+        .with(cluster_api::ROTATE_CA, cluster::rotate_ca)
+        .with(cluster_api::FINISH_ROTATION, cluster::finish_rotation)
+        .with(cluster_api::TRANSFER, cluster::transfer_leadership)
+        .with(cluster_api::PLAN_UPGRADE, cluster::plan_upgrade)
+        .with(cluster_api::FINALISE_UPGRADE, cluster::finalise_upgrade)
+        .with(cluster_api::CONSISTENCY, cluster::consistency::show)
+        .with(cluster_api::VERIFY, cluster::consistency::verify)
+        .with(cluster_api::STATS, cluster::stats::show)
+        .with(cluster_api::PROGRAMS, cluster::binaries::show)
+        .with(cluster_api::RESTART, cluster::binaries::restart)
+        .with(cluster_api::SUPPORT, cluster::support::show)
+        .with(cluster_api::LOG_LEVELS, log_level::show)
+        .with(cluster_api::SET_LOG_LEVEL, log_level::set)
+        .with(cluster_api::EXPLAIN_ERROR, failed_requests::explain)
+        .with(cluster_api::EVENTS, audit::list_cluster_events)
+        .with(cluster_api::SEARCH_EVENTS, audit_search::search_cluster)
+        .with(cluster_api::SET_EVENT_RETENTION, audit::set_cluster_retention)
+        .with(cluster_api::ERASE_EVENT, audit::erase_cluster_event)
+        .with(cluster_api::REALM_EVENTS, audit::list_realm_events)
+        .with(cluster_api::SEARCH_REALM_EVENTS, audit_search::search_realm)
+        .with(cluster_api::SET_REALM_EVENT_RETENTION, audit::set_realm_retention)
+        .with(cluster_api::ERASE_REALM_EVENT, audit::erase_realm_event)
+        .with(outbox_api::TEST, outbox::send_test)
+        .with(outbox_api::LIST, outbox::list)
+        .with(outbox_api::SHOW, outbox::show)
+        .with(outbox_api::RETRY, outbox::retry)
+        .with(outbox_api::DROP, outbox::discard)
 }
 
 fn add_backup_operations(operations: OperationRegistry) -> OperationRegistry {
@@ -174,10 +175,10 @@ fn add_backup_operations(operations: OperationRegistry) -> OperationRegistry {
 
 fn add_settings_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .with(of_settings::SHOW, settings::show)
-        .with(of_settings::UPDATE, settings::update)
-        .with(of_settings::HISTORY, settings::show_history)
-        .with(of_settings::ROLL_BACK, settings::roll_back)
+        .with(settings_api::SHOW, settings::show)
+        .with(settings_api::UPDATE, settings::update)
+        .with(settings_api::HISTORY, settings::show_history)
+        .with(settings_api::ROLL_BACK, settings::roll_back)
 }
 
 fn add_realm_operations(operations: OperationRegistry) -> OperationRegistry {
@@ -231,9 +232,9 @@ fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(user::UPDATE, users::update)
         .with(user::DELETE, users::delete)
         .with(user::EXPORT_DATA, users::erasure::export_data)
-        .with(of_erasure::LIST, users::erasure::list)
-        .with(of_erasure::SHOW, users::erasure::show)
-        .with(of_erasure::READMIT, users::erasure::readmit)
+        .with(erasure_api::LIST, users::erasure::list)
+        .with(erasure_api::SHOW, users::erasure::show)
+        .with(erasure_api::READMIT, users::erasure::readmit)
         .with(user::SUSPEND, users::suspend)
         .with(user::RESTORE, users::resume)
         .with(user::SET_END_TIME, users::set_end_time)
@@ -246,9 +247,9 @@ fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(role::GRANT, roles::grant)
         .with(role::LIST, roles::list)
         .with(role::REVOKE, roles::revoke)
-        .with(of_lifecycle::LIST, expiry::list)
-        .with(of_lifecycle::APPROVE, expiry::approve)
-        .with(of_lifecycle::EXEMPT, expiry::exempt)
+        .with(lifecycle_api::LIST, expiry::list)
+        .with(lifecycle_api::APPROVE, expiry::approve)
+        .with(lifecycle_api::EXEMPT, expiry::exempt)
         .with(registration::LIST, registrations::list)
         .with(registration::SHOW, registrations::show)
         .with(registration::APPROVE, registrations::approve)
@@ -261,13 +262,13 @@ fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
         .with(invitation::APPROVE, invitations::approve)
         .with(invitation::REJECT, invitations::reject)
         .with(invitation::REVOKE, invitations::revoke)
-        .with(of_rules::SHOW, aup::show)
-        .with(of_rules::SET, aup::set)
-        .with(of_rules::PREVIEW_EFFECT, aup::preview_effect)
-        .with(of_rules::REMOVE, aup::remove)
-        .with(of_rules::SIGNATURES, users::aup_signatures::list)
-        .with(of_rules::SIGN, users::aup_signatures::sign)
-        .with(of_rules::REQUEST_SIGNATURE, users::aup_signatures::request_signature)
+        .with(aup_api::SHOW, aup::show)
+        .with(aup_api::SET, aup::set)
+        .with(aup_api::PREVIEW_EFFECT, aup::preview_effect)
+        .with(aup_api::REMOVE, aup::remove)
+        .with(aup_api::SIGNATURES, users::aup_signatures::list)
+        .with(aup_api::SIGN, users::aup_signatures::sign)
+        .with(aup_api::REQUEST_SIGNATURE, users::aup_signatures::request_signature)
         .with(user::SET_ATTRIBUTE, users::set_attribute)
         .with(user::REMOVE_ATTRIBUTE, users::remove_attribute)
         .with(user::SET_LABEL, users::set_label)
@@ -327,17 +328,17 @@ fn add_identity_source_operations(operations: OperationRegistry) -> OperationReg
 
 fn add_vo_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .with(of_voms::CREATE, voms::create)
-        .with(of_voms::LIST, voms::list)
-        .with(of_voms::SHOW, voms::show)
-        .with(of_voms::UPDATE, voms::update)
-        .with(of_voms::DELETE, voms::delete)
-        .with(of_voms::CREATE_CSR, voms::signer::request_certificate)
-        .with(of_voms::IMPORT, voms::signer::import)
-        .with(of_voms::SWITCH, voms::signer::switch)
-        .with(of_voms::MEMBERS, voms::members::list_members)
-        .with(of_voms::EXPLAIN, voms::members::explain)
-        .with(of_voms::MOVE_ISSUER, voms::members::move_issuer)
+        .with(voms_api::CREATE, voms::create)
+        .with(voms_api::LIST, voms::list)
+        .with(voms_api::SHOW, voms::show)
+        .with(voms_api::UPDATE, voms::update)
+        .with(voms_api::DELETE, voms::delete)
+        .with(voms_api::CREATE_CSR, voms::signer::request_certificate)
+        .with(voms_api::IMPORT, voms::signer::import)
+        .with(voms_api::SWITCH, voms::signer::switch)
+        .with(voms_api::MEMBERS, voms::members::list_members)
+        .with(voms_api::EXPLAIN, voms::members::explain)
+        .with(voms_api::MOVE_ISSUER, voms::members::move_issuer)
 }
 
 /// Builds the admin API router, wrapped in limits, logging and metrics. Unknown paths get a 404 problem.

@@ -23,7 +23,8 @@ enum LogLevelReply {
         until_ms: Option<u64>,
     },
     /// The reason why the level is invalid.
-    Refused(String),
+    #[serde(rename = "refused")]
+    Rejected(String),
 }
 
 /// The log level of one node.
@@ -48,7 +49,7 @@ async fn query_log_levels<B>(call: &AdminCall<B>, query: NodeQuery<'_>) -> Resul
     let mut nodes = Vec::new();
     for (node, reply) in query_all_members(&*call.running.control, query).await {
         let (level, until_ms) = match reply {
-            Some(LogLevelReply::Refused(reason)) => return Err(bad_request(reason)),
+            Some(LogLevelReply::Rejected(reason)) => return Err(bad_request(reason)),
             Some(LogLevelReply::Level { level, until_ms }) => (Some(level), until_ms),
             None => (None, None),
         };
@@ -57,10 +58,12 @@ async fn query_log_levels<B>(call: &AdminCall<B>, query: NodeQuery<'_>) -> Resul
     Ok(Json(LogLevelsResponse { nodes }))
 }
 
+/// Handles `GET /v1/cluster/log-level`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<LogLevelsResponse>, Problem> {
     query_log_levels(&call, NodeQuery::LogLevel).await
 }
 
+/// Handles `PUT /v1/cluster/log-level`.
 pub(crate) async fn set(call: AdminCall<SetLogLevelRequest>) -> Result<Json<LogLevelsResponse>, Problem> {
     let seconds = call.body.seconds.unwrap_or(DEFAULT_SECONDS);
     if !(1..=MAX_SECONDS).contains(&seconds) {

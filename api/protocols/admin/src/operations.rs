@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use serde_json::json;
 use woad_admin_api::{BodyRequirement, EmptyBody, Endpoint};
 use woad_http::operation::{OpenApiDocument, OperationResponse, OperationSpec};
-use woad_http::{ErrorFormat, Problem, Route, RouteRequirement, Routes};
+use woad_http::{ErrorFormat, Problem, Route, RouteRequirement, Routes, WithPath};
 
 use crate::AdminState;
 use crate::call::{AdminCall, ClusterCall, NodeCall};
@@ -29,11 +29,12 @@ impl OperationRegistry {
     }
 
     /// Adds an operation on the cluster.
-    pub(crate) fn with<B, A, F, Fut>(self, endpoint: Endpoint<B>, handler: F) -> Self
+    pub(crate) fn with<B, P, A, F, Fut>(self, endpoint: Endpoint<B>, handler: F) -> Self
     where
         B: DeserializeOwned + JsonSchema + Send + 'static,
+        P: DeserializeOwned + Send + 'static,
         A: OperationResponse,
-        F: Fn(AdminCall<B>) -> Fut + Clone + Send + Sync + 'static,
+        F: Fn(AdminCall<B, P>) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, Problem>> + Send + 'static,
     {
         self.with_domain_body(endpoint, handler)
@@ -41,19 +42,20 @@ impl OperationRegistry {
 
     /// Adds a cluster operation whose body the node parses as a domain type (`B`). API clients do not have that type
     /// and send `W` instead.
-    pub(crate) fn with_domain_body<W, B, A, F, Fut>(self, endpoint: Endpoint<W>, handler: F) -> Self
+    pub(crate) fn with_domain_body<W, B, P, A, F, Fut>(self, endpoint: Endpoint<W>, handler: F) -> Self
     where
         W: 'static,
         B: DeserializeOwned + JsonSchema + Send + 'static,
+        P: DeserializeOwned + Send + 'static,
         A: OperationResponse,
-        F: Fn(AdminCall<B>) -> Fut + Clone + Send + Sync + 'static,
+        F: Fn(AdminCall<B, P>) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, Problem>> + Send + 'static,
     {
-        let route_handler = move |_: AdminState, call: ClusterCall| {
+        let route_handler = move |_: AdminState, WithPath(call, path): WithPath<ClusterCall, P>| {
             let handler = handler.clone();
             async move {
                 let age = call.age.clone();
-                Ok::<_, Problem>(age.add_header(handler(call.parse(&endpoint)?).await?.into_http_response()))
+                Ok::<_, Problem>(age.add_header(handler(call.parse(&endpoint, path)?).await?.into_http_response()))
             }
         };
         self.with_description::<W, B, A>(&endpoint).with_route(&endpoint, route_handler)

@@ -314,8 +314,8 @@ async fn invalid_clients_are_rejected() {
         assert_eq!(response.problem(), (400, kind.to_owned()), "{fetched}: {}", response.text);
     }
     let uris = client(r#""redirect_uris":["https://a.example/","http://b.example/cb"]"#);
-    let told = node.post("/v1/realms/vo/clients", &uris).await.text;
-    assert!(told.contains("http://b.example/cb") && !told.contains("https://a.example/"), "{told}");
+    let reply = node.post("/v1/realms/vo/clients", &uris).await.text;
+    assert!(reply.contains("http://b.example/cb") && !reply.contains("https://a.example/"), "{reply}");
     let none = node.post("/v1/realms/none/clients", CLIENT).await;
     assert_eq!(none.problem(), (404, "no-such-realm".to_owned()));
     let large = node.post("/v1/realms/vo/clients", &" ".repeat(1024 * 1024 + 1)).await;

@@ -6,8 +6,8 @@ use base64::prelude::BASE64_STANDARD;
 use raft_store_core::{AbortError, Freshness, Read};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::Secret;
 use woad_admin_api::outbox::SendTestMessageRequest;
+use woad_admin_api::{EmptyBody, Secret};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::ids::MessageId;
@@ -17,6 +17,7 @@ use woad_identity::outbox::{
 use woad_identity::step::{HandlerError, TransactionStep};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::path::MessagePath;
 use crate::responses::CreatedResponse;
 
 /// Maximum and default number of messages in a list.
@@ -140,8 +141,8 @@ fn parse_kind(name: &str) -> Result<MessageKind, Problem> {
     MessageKind::by_name(name).ok_or_else(|| bad_request("kind must be mail or webhook"))
 }
 
-fn parse_id(call: &ClusterCall) -> Result<MessageId, Problem> {
-    MessageId::parse(call.path_param(0)).map_err(|_| message_not_found())
+fn parse_id(path: &MessagePath) -> Result<MessageId, Problem> {
+    MessageId::parse(&path.message).map_err(|_| message_not_found())
 }
 
 fn find_message_key(read: &impl Read, id: MessageId) -> Result<MessageKey, HandlerError<Problem>> {
@@ -176,6 +177,7 @@ fn build_test_content(test: &SendTestMessageRequest) -> Result<MessageContent, P
     }
 }
 
+/// Handles `POST /v1/cluster/messages`.
 pub(crate) async fn send_test(
     call: AdminCall<SendTestMessageRequest>,
 ) -> Result<CreatedResponse<OutboxMessageView>, Problem> {
@@ -199,6 +201,7 @@ pub(crate) async fn send_test(
     Ok(CreatedResponse { location: Some(format!("/v1/cluster/messages/{id}")), replayed, body: body.await? })
 }
 
+/// Handles `GET /v1/cluster/messages`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListMessagesResponse>, Problem> {
     let kind = parse_kind(call.query_param("kind").unwrap_or(MessageKind::Mail.name()))?;
     let known = || MessageState::ALL.iter().map(|state| state.name()).collect::<Vec<_>>().join(", ");
@@ -220,8 +223,12 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListMessagesResponse>, 
     Ok(Json(ListMessagesResponse { messages: listed.await? }))
 }
 
-async fn load_details(call: &ClusterCall, freshness: Freshness) -> Result<Json<OutboxMessageDetailsView>, Problem> {
-    let id = parse_id(call)?;
+async fn load_details(
+    call: &ClusterCall,
+    path: &MessagePath,
+    freshness: Freshness,
+) -> Result<Json<OutboxMessageDetailsView>, Problem> {
+    let id = parse_id(path)?;
     let entry = call.read_at(freshness, |view| {
         let entry = outbox::load_entry(view, &find_message_key(view, id)?, &call.caller)?;
         Ok(OutboxMessageDetailsView::from_entry(entry.ok_or_else(message_not_found)?)?)
@@ -229,21 +236,24 @@ async fn load_details(call: &ClusterCall, freshness: Freshness) -> Result<Json<O
     entry.await.map(Json)
 }
 
-pub(crate) async fn show(call: AdminCall) -> Result<Json<OutboxMessageDetailsView>, Problem> {
-    load_details(&call, call.freshness()).await
+/// Handles `GET /v1/cluster/messages/{message}`.
+pub(crate) async fn show(call: AdminCall<EmptyBody, MessagePath>) -> Result<Json<OutboxMessageDetailsView>, Problem> {
+    load_details(&call, &call.path, call.freshness()).await
 }
 
-pub(crate) async fn retry(call: AdminCall) -> Result<Json<OutboxMessageDetailsView>, Problem> {
-    let id = parse_id(&call)?;
+/// Handles `POST /v1/cluster/messages/{message}/retry`.
+pub(crate) async fn retry(call: AdminCall<EmptyBody, MessagePath>) -> Result<Json<OutboxMessageDetailsView>, Problem> {
+    let id = parse_id(&call.path)?;
     let result = call.transact(|tx| {
         let message_key = find_message_key(tx, id)?;
         Ok(outbox::retry(tx, &message_key, &call.caller).into_result()?)
     });
-    load_details(&call, Freshness::AtLeast(result.await?.revision)).await
+    load_details(&call, &call.path, Freshness::AtLeast(result.await?.revision)).await
 }
 
-pub(crate) async fn discard(call: AdminCall) -> Result<(), Problem> {
-    let id = parse_id(&call)?;
+/// Handles `DELETE /v1/cluster/messages/{message}`.
+pub(crate) async fn discard(call: AdminCall<EmptyBody, MessagePath>) -> Result<(), Problem> {
+    let id = parse_id(&call.path)?;
     let result = call.transact(|tx| {
         let message_key = find_message_key(tx, id)?;
         Ok(outbox::discard(tx, &message_key, &call.caller).into_result()?)

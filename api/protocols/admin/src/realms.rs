@@ -67,7 +67,7 @@ fn parse_new_realm(body: &CreateRealmRequest<SettingsPatch>) -> Result<NewRealm,
     if hosts.is_empty() {
         hosts.push(issuer.host().clone());
     }
-    let settings = Settings::for_new_realm(&body.settings.0).map_err(|fault| invalid_realm(fault.to_string()))?;
+    let settings = Settings::for_new_realm(&body.settings.0).map_err(|error| invalid_realm(error.to_string()))?;
     Ok(NewRealm { id, issuer, hosts, display_name: body.display_name.clone(), settings })
 }
 
@@ -78,6 +78,7 @@ async fn load_view(call: &ClusterCall, id: &RealmId, freshness: Freshness) -> Re
     .await
 }
 
+/// Handles `POST /v1/realms`.
 pub(crate) async fn create(
     call: AdminCall<CreateRealmRequest<SettingsPatch>>,
 ) -> Result<CreatedResponse<RealmView>, Problem> {
@@ -105,6 +106,7 @@ pub(crate) struct ListRealmsResponse {
     realms: Vec<RealmView>,
 }
 
+/// Handles `GET /v1/realms`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRealmsResponse>, Problem> {
     let realms = call.read(|view| {
         Ok(realm::list(view)?.iter().map(|realm| RealmView::from_stored(view, realm)).collect::<Result<_, _>>()?)
@@ -112,10 +114,12 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRealmsResponse>, Pr
     Ok(Json(ListRealmsResponse { realms: realms.await? }))
 }
 
+/// Handles `GET /v1/realms/{realm}`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<RealmView>, Problem> {
     load_view(&call, &call.realm_id()?, call.freshness()).await.map(Json)
 }
 
+/// Handles `PATCH /v1/realms/{realm}`.
 pub(crate) async fn update(call: AdminCall<UpdateRealmRequest<SettingsPatch>>) -> Result<Json<RealmView>, Problem> {
     let (id, body) = (call.realm_id()?, call.body.clone());
     let decode = |text: String| STANDARD.decode(text).map_err(|_| invalid_realm("logo_png must be in base64"));

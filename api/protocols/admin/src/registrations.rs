@@ -6,6 +6,7 @@ use axum::Json;
 use raft_store_core::{Freshness, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::registration::{
     ApproveRegistrationRequest, OfferAccountRequest, RejectRegistrationRequest, ResendRegistrationRequest,
 };
@@ -22,6 +23,7 @@ use woad_identity::text::fold;
 use woad_identity::{DomainError, RequestId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request};
+use crate::path::RegistrationPath;
 use crate::users::{UserRef, to_record_parts};
 
 /// A registration request.
@@ -99,7 +101,7 @@ fn build_view(
         status: row.status()?.name(),
         user: row.account()?.to_string(),
         email_verified: row.proved,
-        values: row.values.into_iter().map(|given| (given.field, given.value)).collect(),
+        values: row.values.into_iter().map(|value| (value.field, value.value)).collect(),
         certificate: row.certificate.map(|certificate| certificate.subject),
         groups: details.groups,
         created_ms: row.created_ms,
@@ -124,10 +126,11 @@ fn registration_not_found() -> Problem {
 /// pending one is chosen.
 fn find_request(
     call: &ClusterCall,
+    path: &RegistrationPath,
     view: &View<'_>,
     realm: &StoredRecord<Realms>,
 ) -> Result<StoredRecord<RegistrationRequests>, HandlerError<Problem>> {
-    let name = call.path_param(1);
+    let name = path.registration.as_str();
     if let Ok(id) = RequestId::parse(name) {
         return Ok(get(view, &realm.key, id)?.ok_or_else(registration_not_found)?);
     }
@@ -164,10 +167,14 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRegistrationsRespon
     Ok(Json(ListRegistrationsResponse { registrations: found.await? }))
 }
 
-pub(crate) async fn show(call: AdminCall) -> Result<Json<RegistrationRequestView>, Problem> {
+/// Handles `GET /v1/realms/{realm}/registrations/{registration}`.
+pub(crate) async fn show(
+    call: AdminCall<EmptyBody, RegistrationPath>,
+) -> Result<Json<RegistrationRequestView>, Problem> {
     let details = call.read_at(call.freshness(), |view| {
         let realm = call.load_realm(view)?;
-        let (request, access) = (find_request(&call, view, &realm)?, call.authorize_read(view, &realm.key)?);
+        let (request, access) =
+            (find_request(&call, &call.path, view, &realm)?, call.authorize_read(view, &realm.key)?);
         let mut duplicates = Vec::new();
         for (member, matched_by) in find_duplicates(view, &realm.key, &request.row)? {
             let user_name = access.user(member)?.map(|user| user.row.user_name).unwrap_or_default();
@@ -181,6 +188,7 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<RegistrationRequestView
 /// Changes the registration request in the path, and returns the updated request.
 async fn change_and_show(
     call: &ClusterCall,
+    path: &RegistrationPath,
     mut step: impl FnMut(
         &mut Tx<'_>,
         &StoredRecord<Realms>,
@@ -189,48 +197,52 @@ async fn change_and_show(
     ) -> Result<StoredRecord<RegistrationRequests>, HandlerError<Problem>>
     + Send,
 ) -> Result<Json<RegistrationRequestView>, Problem> {
-    let id = call.read(|view| Ok(find_request(call, view, &call.load_realm(view)?)?.key.1)).await?;
+    let id = call.read(|view| Ok(find_request(call, path, view, &call.load_realm(view)?)?.key.1)).await?;
     let fresh = LinkRandomness::new(call.random_bytes()?, call.random_bytes()?);
     let result = call.transact(|tx| step(tx, &call.load_realm(tx)?, id, &fresh)).await?;
     let details = call.read_at(Freshness::AtLeast(result.revision), |view| build_view(view, result.value.clone()));
     details.await.map(Json)
 }
 
+/// Handles `POST /v1/realms/{realm}/registrations/{registration}/approve`.
 pub(crate) async fn approve(
-    call: AdminCall<ApproveRegistrationRequest>,
+    call: AdminCall<ApproveRegistrationRequest, RegistrationPath>,
 ) -> Result<Json<RegistrationRequestView>, Problem> {
     let decision = RegistrationDecision::Approve { labels: to_record_parts(&call.body.labels) };
-    change_and_show(&call, |tx, realm, id, fresh| {
+    change_and_show(&call, &call.path, |tx, realm, id, fresh| {
         Ok(decide(tx, realm, id, &decision, fresh, &call.caller).into_result()?)
     })
     .await
 }
 
+/// Handles `POST /v1/realms/{realm}/registrations/{registration}/refuse`.
 pub(crate) async fn reject(
-    call: AdminCall<RejectRegistrationRequest>,
+    call: AdminCall<RejectRegistrationRequest, RegistrationPath>,
 ) -> Result<Json<RegistrationRequestView>, Problem> {
     let decision = RegistrationDecision::Reject { reason: call.body.reason.clone(), notify: !call.body.silent };
-    change_and_show(&call, |tx, realm, id, fresh| {
+    change_and_show(&call, &call.path, |tx, realm, id, fresh| {
         Ok(decide(tx, realm, id, &decision, fresh, &call.caller).into_result()?)
     })
     .await
 }
 
+/// Handles `POST /v1/realms/{realm}/registrations/{registration}/resend`.
 pub(crate) async fn resend(
-    call: AdminCall<ResendRegistrationRequest>,
+    call: AdminCall<ResendRegistrationRequest, RegistrationPath>,
 ) -> Result<Json<RegistrationRequestView>, Problem> {
     let corrected = call.body.email.as_deref();
-    change_and_show(&call, |tx, realm, id, fresh| {
+    change_and_show(&call, &call.path, |tx, realm, id, fresh| {
         Ok(registration::resend(tx, realm, id, corrected, fresh, &call.caller).into_result()?)
     })
     .await
 }
 
+/// Handles `POST /v1/realms/{realm}/registrations/{registration}/offer`.
 pub(crate) async fn offer_account(
-    call: AdminCall<OfferAccountRequest>,
+    call: AdminCall<OfferAccountRequest, RegistrationPath>,
 ) -> Result<Json<RegistrationRequestView>, Problem> {
     let member = UserRef::parse_lenient(&call.body.user);
-    change_and_show(&call, |tx, realm, id, fresh| {
+    change_and_show(&call, &call.path, |tx, realm, id, fresh| {
         let member = member.load(call.authorize_read(tx, &realm.key)?)?.key.1;
         Ok(offer_merge(tx, realm, id, member, fresh, &call.caller).into_result()?)
     })

@@ -165,6 +165,7 @@ fn resolve_role(
     Ok(Role::from_name(role, managed_group).map_err(|unknown| invalid_role(unknown.to_string()))?)
 }
 
+/// Handles `GET /v1/realms/{realm}/roles`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRoleAssignmentsResponse>, Problem> {
     let (user, group) = (call.query_param("user"), call.query_param("group"));
     if user.is_none() && group.is_none() {
@@ -192,6 +193,7 @@ async fn list_all(call: &ClusterCall) -> Result<ListRoleAssignmentsResponse, Pro
     all.ok_or_else(|| bad_request(format!("There are more than {MAX_LISTED} roles: specify a user or a group")))
 }
 
+/// Handles `POST /v1/realms/{realm}/roles`.
 pub(crate) async fn grant(call: AdminCall<GrantRoleRequest>) -> Result<Json<ListRoleAssignmentsResponse>, Problem> {
     let GrantRoleRequest { role, of: managed_group, user, group, ends_ms } = &call.body;
     let result = call.transact(|tx| {
@@ -210,6 +212,7 @@ pub(crate) async fn grant(call: AdminCall<GrantRoleRequest>) -> Result<Json<List
     assignments.await.map(Json)
 }
 
+/// Handles `DELETE /v1/realms/{realm}/roles`.
 pub(crate) async fn revoke(call: AdminCall) -> Result<(), Problem> {
     let role = call.query_param("role").ok_or_else(|| invalid_role("the role is missing"))?;
     let revoked = call.transact(|tx| {

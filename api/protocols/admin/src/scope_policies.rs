@@ -4,6 +4,7 @@ use axum::Json;
 use raft_store_core::{AbortError, Freshness, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::scope_policy::{SHOW, ScopePolicyRequest};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
@@ -13,6 +14,7 @@ use woad_identity::step::{HandlerError, TransactionStep};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::groups::GroupRef;
+use crate::path::PolicyPath;
 use crate::responses::CreatedResponse;
 use crate::users::UserRef;
 
@@ -68,8 +70,8 @@ fn policy_not_found() -> Problem {
 }
 
 /// Parses the policy ID, which is the second path parameter.
-fn parse_id(call: &ClusterCall) -> Result<PolicyId, Problem> {
-    call.path_param(1).parse().map(PolicyId).map_err(|_| policy_not_found())
+fn parse_id(path: &PolicyPath) -> Result<PolicyId, Problem> {
+    path.policy.parse().map(PolicyId).map_err(|_| policy_not_found())
 }
 
 /// Parses a policy's rule and matching mode, and resolves the user or group that it refers to.
@@ -104,6 +106,7 @@ async fn load_view(call: &ClusterCall, id: PolicyId, freshness: Freshness) -> Re
     .await
 }
 
+/// Handles `POST /v1/realms/{realm}/scope-policies`.
 pub(crate) async fn create(call: AdminCall<ScopePolicyRequest>) -> Result<CreatedResponse<ScopePolicyView>, Problem> {
     let realm = call.realm_id()?;
     let key = call.idempotency_key(realm.as_str())?;
@@ -130,6 +133,7 @@ pub(crate) struct ListScopePoliciesResponse {
     scope_policies: Vec<ScopePolicyView>,
 }
 
+/// Handles `GET /v1/realms/{realm}/scope-policies`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListScopePoliciesResponse>, Problem> {
     let all = call.read(|view| {
         let realm = call.load_realm(view)?.key;
@@ -143,12 +147,14 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListScopePoliciesRespon
     Ok(Json(ListScopePoliciesResponse { scope_policies: all.await? }))
 }
 
-pub(crate) async fn show(call: AdminCall) -> Result<Json<ScopePolicyView>, Problem> {
-    load_view(&call, parse_id(&call)?, call.freshness()).await.map(Json)
+/// Handles `GET /v1/realms/{realm}/scope-policies/{policy}`.
+pub(crate) async fn show(call: AdminCall<EmptyBody, PolicyPath>) -> Result<Json<ScopePolicyView>, Problem> {
+    load_view(&call, parse_id(&call.path)?, call.freshness()).await.map(Json)
 }
 
-pub(crate) async fn replace(call: AdminCall<ScopePolicyRequest>) -> Result<Json<ScopePolicyView>, Problem> {
-    let (id, if_revision) = (parse_id(&call)?, call.if_match()?);
+/// Handles `PUT /v1/realms/{realm}/scope-policies/{policy}`.
+pub(crate) async fn replace(call: AdminCall<ScopePolicyRequest, PolicyPath>) -> Result<Json<ScopePolicyView>, Problem> {
+    let (id, if_revision) = (parse_id(&call.path)?, call.if_match()?);
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let fields = parse_fields(&call.body, call.authorize_read(tx, &realm)?)?;
@@ -157,8 +163,9 @@ pub(crate) async fn replace(call: AdminCall<ScopePolicyRequest>) -> Result<Json<
     load_view(&call, id, Freshness::AtLeast(result.await?.revision)).await.map(Json)
 }
 
-pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
-    let (id, if_revision) = (parse_id(&call)?, call.if_match()?);
+/// Handles `DELETE /v1/realms/{realm}/scope-policies/{policy}`.
+pub(crate) async fn delete(call: AdminCall<EmptyBody, PolicyPath>) -> Result<(), Problem> {
+    let (id, if_revision) = (parse_id(&call.path)?, call.if_match()?);
     let deleted = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(policy::delete(tx, &realm, id, if_revision, &call.caller).into_result()?)

@@ -4,6 +4,7 @@ use axum::Json;
 use raft_store_core::StoredRecord;
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::scope::RealmScope;
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
@@ -11,6 +12,7 @@ use woad_identity::realm_scope::{self, NewRealmScope, RealmScopeId, RealmScopes}
 use woad_identity::step::TransactionStep;
 
 use crate::call::{AdminCall, ClusterCall, not_found};
+use crate::path::ScopePath;
 use crate::responses::CreatedResponse;
 
 /// A custom scope.
@@ -45,8 +47,8 @@ fn scope_not_found() -> Problem {
     not_found("scope", "no-such-scope")
 }
 
-fn parse_id(call: &ClusterCall) -> Result<RealmScopeId, Problem> {
-    call.path_param(1).parse().map(RealmScopeId).map_err(|_| scope_not_found())
+fn parse_id(path: &ScopePath) -> Result<RealmScopeId, Problem> {
+    path.scope.parse().map(RealmScopeId).map_err(|_| scope_not_found())
 }
 
 async fn load_view(call: &ClusterCall, id: RealmScopeId) -> Result<RealmScopeView, Problem> {
@@ -57,6 +59,7 @@ async fn load_view(call: &ClusterCall, id: RealmScopeId) -> Result<RealmScopeVie
     found.await
 }
 
+/// Handles `POST /v1/realms/{realm}/scopes`.
 pub(crate) async fn create(call: AdminCall<RealmScope>) -> Result<CreatedResponse<RealmScopeView>, Problem> {
     let (realm, fields) = (call.realm_id()?, to_new_scope(&call.body));
     let key = call.idempotency_key(realm.as_str())?;
@@ -80,13 +83,15 @@ pub(crate) struct ListRealmScopesResponse {
     scopes: Vec<RealmScopeView>,
 }
 
+/// Handles `GET /v1/realms/{realm}/scopes`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRealmScopesResponse>, Problem> {
     let all = call.read(|view| Ok(realm_scope::list(view, &call.load_realm(view)?.key)?));
     Ok(Json(ListRealmScopesResponse { scopes: all.await?.into_iter().map(RealmScopeView::from_stored).collect() }))
 }
 
-pub(crate) async fn replace(call: AdminCall<RealmScope>) -> Result<Json<RealmScopeView>, Problem> {
-    let (id, fields) = (parse_id(&call)?, to_new_scope(&call.body));
+/// Handles `PUT /v1/realms/{realm}/scopes/{scope}`.
+pub(crate) async fn replace(call: AdminCall<RealmScope, ScopePath>) -> Result<Json<RealmScopeView>, Problem> {
+    let (id, fields) = (parse_id(&call.path)?, to_new_scope(&call.body));
     let replaced = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(realm_scope::replace(tx, &realm, id, &fields, &call.caller).into_result()?)
@@ -95,8 +100,9 @@ pub(crate) async fn replace(call: AdminCall<RealmScope>) -> Result<Json<RealmSco
     load_view(&call, id).await.map(Json)
 }
 
-pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
-    let id = parse_id(&call)?;
+/// Handles `DELETE /v1/realms/{realm}/scopes/{scope}`.
+pub(crate) async fn delete(call: AdminCall<EmptyBody, ScopePath>) -> Result<(), Problem> {
+    let id = parse_id(&call.path)?;
     let deleted = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(realm_scope::delete(tx, &realm, id, &call.caller).into_result()?)

@@ -85,10 +85,12 @@ async fn load_view(call: &ClusterCall, freshness: Freshness) -> Result<Json<Clus
     call.read_at(freshness, |view| Ok(ClusterSettingsView::load(view)?)).await.map(Json)
 }
 
+/// Handles `GET /v1/cluster/settings`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterSettingsView>, Problem> {
     load_view(&call, call.freshness()).await
 }
 
+/// Handles `GET /v1/cluster/settings/history`.
 pub(crate) async fn show_history(call: AdminCall) -> Result<Json<SettingsHistoryView>, Problem> {
     let history = call.read(|view| {
         let versions = settings::list_versions(view)?;
@@ -101,6 +103,7 @@ pub(crate) async fn show_history(call: AdminCall) -> Result<Json<SettingsHistory
     history.await.map(Json)
 }
 
+/// Handles `PATCH /v1/cluster/settings`.
 pub(crate) async fn update(call: AdminCall<UpdateSettingsRequest>) -> Result<Json<ClusterSettingsView>, Problem> {
     let if_revision = call.if_match()?;
     let edit = |settings: &mut ClusterSettings| apply_update(&call.body, settings);
@@ -109,6 +112,7 @@ pub(crate) async fn update(call: AdminCall<UpdateSettingsRequest>) -> Result<Jso
     load_view(&call, Freshness::AtLeast(result.await?.revision)).await
 }
 
+/// Handles `POST /v1/cluster/settings/roll-back`.
 pub(crate) async fn roll_back(call: AdminCall<RollBackSettingsRequest>) -> Result<Json<ClusterSettingsView>, Problem> {
     let if_revision = call.if_match()?;
     let version = call.body.version;
@@ -134,31 +138,31 @@ fn apply_update(change: &UpdateSettingsRequest, settings: &mut ClusterSettings) 
     match &change.backup {
         None => {}
         Some(None) => settings.backup = None,
-        Some(Some(JsonObject(given))) => {
+        Some(Some(JsonObject(input))) => {
             let defaults = BackupSchedule::with_defaults();
             let backup = settings.backup.get_or_insert_with(BackupSchedule::with_defaults);
-            set_if_present(&mut backup.to, given.to.clone());
+            set_if_present(&mut backup.to, input.to.clone());
             set_if_present(
                 &mut backup.every_seconds,
-                given.every_seconds.map(|value| value.unwrap_or(defaults.every_seconds)),
+                input.every_seconds.map(|value| value.unwrap_or(defaults.every_seconds)),
             );
-            set_if_present(&mut backup.keep, given.keep.map(|value| value.unwrap_or(defaults.keep)));
-            set_if_present(&mut backup.keep_for_seconds, given.keep_for_seconds);
-            let ship_log = given.ship_log_seconds.map(|value| value.unwrap_or(defaults.ship_log_seconds));
+            set_if_present(&mut backup.keep, input.keep.map(|value| value.unwrap_or(defaults.keep)));
+            set_if_present(&mut backup.keep_for_seconds, input.keep_for_seconds);
+            let ship_log = input.ship_log_seconds.map(|value| value.unwrap_or(defaults.ship_log_seconds));
             set_if_present(&mut backup.ship_log_seconds, ship_log);
             set_if_present(
                 &mut backup.log_cap_bytes,
-                given.log_cap_bytes.map(|value| value.unwrap_or(defaults.log_cap_bytes)),
+                input.log_cap_bytes.map(|value| value.unwrap_or(defaults.log_cap_bytes)),
             );
-            set_if_present(&mut backup.recipients, given.recipients.clone().map(Option::unwrap_or_default));
-            set_if_present(&mut backup.credentials_file, given.credentials_file.clone().map(Option::unwrap_or_default));
-            set_if_present(&mut backup.drill_every_seconds, given.drill_every_seconds);
+            set_if_present(&mut backup.recipients, input.recipients.clone().map(Option::unwrap_or_default));
+            set_if_present(&mut backup.credentials_file, input.credentials_file.clone().map(Option::unwrap_or_default));
+            set_if_present(&mut backup.drill_every_seconds, input.drill_every_seconds);
         }
     }
 }
 
-fn set_if_present<T>(field: &mut T, given: Option<T>) {
-    if let Some(value) = given {
+fn set_if_present<T>(field: &mut T, input: Option<T>) {
+    if let Some(value) = input {
         *field = value;
     }
 }

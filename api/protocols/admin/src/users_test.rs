@@ -22,8 +22,8 @@ async fn setup_with_alice() -> TestNode {
 /// The last audit events' kinds, oldest first.
 async fn list_event_names(node: &TestNode, from: u64) -> Vec<String> {
     let events = node.get(&format!("/v1/realms/vo/audit?from={from}")).await.json();
-    let what = |event: &Value| event["event"]["what"].as_str().unwrap().to_owned();
-    events["events"].as_array().unwrap().iter().map(what).collect()
+    let event_name = |event: &Value| event["event"]["what"].as_str().unwrap().to_owned();
+    events["events"].as_array().unwrap().iter().map(event_name).collect()
 }
 
 #[tokio::test]
@@ -51,9 +51,9 @@ async fn user_is_found_by_id_and_by_name() {
     assert_eq!(fetched["name"]["family"], "Doe");
     assert_eq!(fetched["enterprise"]["department"], "IT");
     assert_eq!(fetched["emails"][0]["value"], "alice@example.org");
-    for nobody in ["name:bob", "bob", "name:", "00000000-0000-0000-0000-000000000000", "..", "name:a%00"] {
-        let response = node.get(&format!("{USERS}/{nobody}")).await;
-        assert!(matches!(response.status.as_u16(), 404 | 400), "{nobody}: {}", response.text);
+    for unknown in ["name:bob", "bob", "name:", "00000000-0000-0000-0000-000000000000", "..", "name:a%00"] {
+        let response = node.get(&format!("{USERS}/{unknown}")).await;
+        assert!(matches!(response.status.as_u16(), 404 | 400), "{unknown}: {}", response.text);
     }
     assert_eq!(node.get("/v1/realms/none/users/name:alice").await.problem(), (404, "no-such-realm".to_owned()));
 }
@@ -207,7 +207,7 @@ async fn import_sets_all_user_data_in_one_request() {
 #[tokio::test]
 async fn user_states_are_set() {
     let node = setup_with_alice().await;
-    let at = |what: &str| format!("/v1/realms/vo/users/name:alice{what}");
+    let at = |name: &str| format!("/v1/realms/vo/users/name:alice{name}");
     assert_eq!(node.post(&at("/suspend"), "").await.json()["status"], "suspended");
     assert_eq!(node.post(&at("/restore"), "").await.json()["status"], "active");
     let ended = node.call("PUT", &at("/end-time"), &[], r#"{"end_time_ms":1900000000000}"#).await.json();
@@ -229,29 +229,33 @@ async fn user_states_are_set() {
     let none = node.call("DELETE", &at("/sessions/AAAAAAAAAAAAAAAA"), &[], "").await;
     assert_eq!(none.problem(), (404, "no-such-session".to_owned()));
     assert_eq!(node.call("DELETE", &at(""), &[], "").await.status, 204);
-    for (method, what) in [("GET", ""), ("DELETE", ""), ("POST", "/suspend"), ("GET", "/sessions")] {
-        assert_eq!(node.call(method, &at(what), &[], "").await.problem(), (404, "no-such-user".to_owned()), "{what}");
+    for (method, event_name) in [("GET", ""), ("DELETE", ""), ("POST", "/suspend"), ("GET", "/sessions")] {
+        assert_eq!(
+            node.call(method, &at(event_name), &[], "").await.problem(),
+            (404, "no-such-user".to_owned()),
+            "{event_name}"
+        );
     }
     let whats = list_event_names(&node, 2).await;
     let names = ["create", "suspend", "restore", "set_end_time", "set_end_time"].map(|name| format!("user.{name}"));
     assert_eq!(&whats[..5], names, "{whats:?}");
-    assert!(whats.iter().any(|what| what == "user.delete"), "{whats:?}");
+    assert!(whats.iter().any(|event_name| event_name == "user.delete"), "{whats:?}");
 }
 
 #[tokio::test]
 async fn a_realm_keeps_its_last_administrator() {
     let node = setup_with_alice().await;
-    let at = |what: &str| format!("/v1/realms/vo/users/name:alice{what}");
+    let at = |name: &str| format!("/v1/realms/vo/users/name:alice{name}");
     node.call("PUT", &at("/authorities/administrator"), &[], "").await;
-    for (method, what, body) in [
+    for (method, event_name, body) in [
         ("POST", "/suspend", ""),
         ("DELETE", "", ""),
         ("DELETE", "/authorities/administrator", ""),
         ("PUT", "/end-time", r#"{"end_time_ms":1900000000000}"#),
         ("PATCH", "", r#"{"active":false}"#),
     ] {
-        let response = node.call(method, &at(what), &[], body).await;
-        assert_eq!(response.problem(), (409, "last-administrator".to_owned()), "{method} {what}");
+        let response = node.call(method, &at(event_name), &[], body).await;
+        assert_eq!(response.problem(), (409, "last-administrator".to_owned()), "{method} {event_name}");
     }
 }
 
@@ -279,8 +283,8 @@ async fn a_password_is_set_under_the_policy_and_never_shown() {
         let fetched = node.get(path).await.text;
         assert!(!fetched.contains("horse") && !fetched.contains("argon2"), "{path}");
     }
-    let nobody = node.call("PUT", "/v1/realms/vo/users/name:bob/password", &[], r#"{"password":"x"}"#).await;
-    assert_eq!(nobody.problem(), (404, "no-such-user".to_owned()));
+    let unknown = node.call("PUT", "/v1/realms/vo/users/name:bob/password", &[], r#"{"password":"x"}"#).await;
+    assert_eq!(unknown.problem(), (404, "no-such-user".to_owned()));
 }
 
 /// A fast hash of the request is stored, so it must not cover the password.

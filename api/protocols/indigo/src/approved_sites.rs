@@ -9,7 +9,8 @@ use woad_identity::consent::{self, ClientAccess};
 use woad_identity::{ClientId, UserId};
 
 use crate::objects::format_timestamp;
-use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::path::ClientPath;
 
 pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
     let (list_summary, show_summary) =
@@ -72,7 +73,7 @@ fn site_not_found(id: &str) -> IamError {
     IamError::not_found(format!("The requested approved site with id: {id} could not be found."))
 }
 
-async fn load_sites(call: &IamCall, user: UserId) -> Result<Vec<ApprovedSiteView>, IamError> {
+async fn load_sites(call: &MemberCall, user: UserId) -> Result<Vec<ApprovedSiteView>, IamError> {
     let sites = call.read(|view| {
         let seen = call.authorize_read(view, Permission::ReadOwned(user))?;
         let name = seen.user(user)?.map(|user| user.row.user_name).unwrap_or_default();
@@ -90,13 +91,13 @@ async fn list_sites(call: IamCall) -> Result<Json<Vec<ApprovedSiteView>>, IamErr
     load_sites(&call, call.require_user()?).await.map(Json)
 }
 
-async fn show_site(call: IamCall) -> Result<Json<ApprovedSiteView>, IamError> {
-    let (all, id) = (load_sites(&call, call.require_user()?).await?, call.path_param(0));
+async fn show_site(call: IamCall<(), ClientPath>) -> Result<Json<ApprovedSiteView>, IamError> {
+    let (all, id) = (load_sites(&call, call.require_user()?).await?, call.path.client.as_str());
     all.into_iter().find(|site| site.id == id).map(Json).ok_or_else(|| site_not_found(id))
 }
 
-async fn revoke(call: IamCall) -> Result<(), IamError> {
-    let (user, text) = (call.require_user()?, call.path_param(0));
+async fn revoke(call: IamCall<(), ClientPath>) -> Result<(), IamError> {
+    let (user, text) = (call.require_user()?, call.path.client.as_str());
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::ManageSessions(user))?;
         let client = ClientId::parse(text).map_err(|_| site_not_found(text))?;
@@ -106,6 +107,6 @@ async fn revoke(call: IamCall) -> Result<(), IamError> {
     done.await?.value.map_err(|_| site_not_found(text))
 }
 
-async fn revoke_legacy(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
+async fn revoke_legacy(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {
     revoke(call).await.map(|()| EmptyResponse)
 }

@@ -20,11 +20,11 @@ async fn users_list_and_revoke_their_approved_clients() {
             "timeoutDate": sites[0]["timeoutDate"], "allowedScopes": ["openid", "offline_access"],
         }])
     );
-    let one = format!("/api/approved/{agent}");
-    assert_eq!(fixture.send(by, "GET", &one, &[], "").await.json(), sites[0]);
-    assert_eq!(fixture.send(TestCaller::Session(USER), "DELETE", &one, &[], "").await.status, 404);
-    assert_eq!(fixture.send(by, "DELETE", &one, &[], "").await.status, 200);
+    let item_path = format!("/api/approved/{agent}");
+    assert_eq!(fixture.send(by, "GET", &item_path, &[], "").await.json(), sites[0]);
+    assert_eq!(fixture.send(TestCaller::Session(USER), "DELETE", &item_path, &[], "").await.status, 404);
+    assert_eq!(fixture.send(by, "DELETE", &item_path, &[], "").await.status, 200);
     assert_eq!(list().await.json(), json!([]));
     assert_eq!(fixture.get("/iam/api/refresh-tokens").await["totalResults"], 0);
-    assert_eq!(fixture.send(by, "DELETE", &format!("/iam{one}"), &[], "").await.status, 404);
+    assert_eq!(fixture.send(by, "DELETE", &format!("/iam{item_path}"), &[], "").await.status, 404);
 }

@@ -205,14 +205,12 @@ pub(crate) fn group_not_found(id: &str) -> IamError {
 }
 
 /// Parses the user ID in a path parameter. A malformed ID is reported as not found.
-pub(crate) fn parse_account_id(call: &MemberCall, index: usize) -> Result<UserId, IamError> {
-    let id = call.path_param(index);
+pub(crate) fn parse_account_id(id: &str) -> Result<UserId, IamError> {
     UserId::parse(id).map_err(|_| account_not_found(id))
 }
 
 /// Parses the group ID in a path parameter.
-pub(crate) fn parse_group_id(call: &MemberCall, index: usize) -> Result<GroupId, IamError> {
-    let id = call.path_param(index);
+pub(crate) fn parse_group_id(id: &str) -> Result<GroupId, IamError> {
     GroupId::parse(id).map_err(|_| group_not_found(id))
 }
 

@@ -15,6 +15,7 @@ use woad_identity::step::HandlerError;
 use woad_identity::{DomainError, RequestId};
 
 use crate::operation::{EmptyResponse, IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange};
+use crate::path::IdPath;
 
 const PATH: &str = "/iam/group_requests";
 const ITEM_PATH: &str = "/iam/group_requests/{id}";
@@ -100,13 +101,13 @@ impl From<ResolvedGroupRequest> for GroupRequestResponse {
 }
 
 /// Returns the error for an unknown request: 400, as in INDIGO IAM.
-fn request_not_found(call: &MemberCall) -> IamError {
-    IamError::bad_request(format!("Group request with UUID [{}] does not exist", call.path_param(0)))
+fn request_not_found(id: &str) -> IamError {
+    IamError::bad_request(format!("Group request with UUID [{id}] does not exist"))
 }
 
 /// Parses the ID in the path. A malformed ID becomes one that cannot exist.
-fn parse_request_id(call: &MemberCall) -> RequestId {
-    RequestId::parse(call.path_param(0)).unwrap_or(RequestId([0; 16]))
+fn parse_request_id(path: &IdPath) -> RequestId {
+    RequestId::parse(&path.id).unwrap_or(RequestId([0; 16]))
 }
 
 async fn handle_list(call: IamCall) -> Result<Json<ListResponse<GroupRequestResponse>>, IamError> {
@@ -136,21 +137,21 @@ async fn handle_list(call: IamCall) -> Result<Json<ListResponse<GroupRequestResp
     .await
 }
 
-async fn handle_show(call: IamCall) -> Result<Json<GroupRequestResponse>, IamError> {
+async fn handle_show(call: IamCall<(), IdPath>) -> Result<Json<GroupRequestResponse>, IamError> {
     call.read(|view| {
-        let found = find_request(view, call.realm_id(), parse_request_id(&call), &call.caller)?;
-        Ok(Json(found.ok_or_else(|| request_not_found(&call))?.into()))
+        let found = find_request(view, call.realm_id(), parse_request_id(&call.path), &call.caller)?;
+        Ok(Json(found.ok_or_else(|| request_not_found(&call.path.id))?.into()))
     })
     .await
 }
 
 async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequestResponse>, IamError> {
-    let person = call.require_user()?;
-    let new = call.body(Permission::ManageSessions(person)).await?;
+    let user_id = call.require_user()?;
+    let new = call.body(Permission::ManageSessions(user_id)).await?;
     let name = new.group_name.trim().trim_start_matches('/');
     let id = RequestId::from_random(call.services.random()?);
     let done = call.transact(|tx| {
-        call.authorize(tx, Permission::ManageSessions(person))?;
+        call.authorize(tx, Permission::ManageSessions(user_id))?;
         let no_group = || IamError::bad_request("Invalid membership request: group does not exist");
         let group = call.authorize_read(tx, Permission::ReadGroups)?.group_by_full_name(name)?.ok_or_else(no_group)?;
         let realm = call.load_realm(tx)?;
@@ -174,17 +175,19 @@ async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequ
         }
         .into())
     });
-    load_written_request(&call, done.await?).await
+    load_written_request(&call, "", done.await?).await
 }
 
 /// Returns a request as a transaction left it, for the caller who created or changed it.
+/// `requested_id` is the ID in the path, for the error message; it is empty for a new request.
 async fn load_written_request(
     call: &MemberCall,
+    requested_id: &str,
     done: StoreResponse<StoredRecord<GroupRequests>>,
 ) -> Result<Json<GroupRequestResponse>, IamError> {
     call.read_at(done.revision, |view| {
         let found = build_view(view, call.realm_id(), done.value.clone())?;
-        Ok(Json(found.ok_or_else(|| request_not_found(call))?.into()))
+        Ok(Json(found.ok_or_else(|| request_not_found(requested_id))?.into()))
     })
     .await
 }
@@ -195,34 +198,35 @@ fn load_caller_user_name(call: &MemberCall, read: &impl Read) -> Result<String, 
     Ok(found.map(|user| user.row.user_name).unwrap_or_default())
 }
 
-async fn handle_delete(call: IamCall) -> Result<EmptyResponse<204>, IamError> {
+async fn handle_delete(call: IamCall<(), IdPath>) -> Result<EmptyResponse<204>, IamError> {
     let done = call.transact(|tx| {
-        let removed = withdraw(tx, call.realm_id(), parse_request_id(&call), &call.caller)?.into_inner();
-        removed.map_err(|GroupRequestNotFoundError| request_not_found(&call).into())
+        let removed = withdraw(tx, call.realm_id(), parse_request_id(&call.path), &call.caller)?.into_inner();
+        removed.map_err(|GroupRequestNotFoundError| request_not_found(&call.path.id).into())
     });
     done.await.map(|_| EmptyResponse)
 }
 
-async fn handle_approve(call: IamCall) -> Result<Json<GroupRequestResponse>, IamError> {
-    apply_decision(&call, &GroupRequestDecision::Approve { ends_ms: None }).await
+async fn handle_approve(call: IamCall<(), IdPath>) -> Result<Json<GroupRequestResponse>, IamError> {
+    apply_decision(&call, &call.path, &GroupRequestDecision::Approve { ends_ms: None }).await
 }
 
-async fn handle_reject(call: IamCall) -> Result<Json<GroupRequestResponse>, IamError> {
+async fn handle_reject(call: IamCall<(), IdPath>) -> Result<Json<GroupRequestResponse>, IamError> {
     let reason = call.param("motivation").unwrap_or_default().to_owned();
-    apply_decision(&call, &GroupRequestDecision::Reject { reason }).await
+    apply_decision(&call, &call.path, &GroupRequestDecision::Reject { reason }).await
 }
 
 async fn apply_decision(
     call: &MemberCall,
+    path: &IdPath,
     decision: &GroupRequestDecision,
 ) -> Result<Json<GroupRequestResponse>, IamError> {
-    let (id, random) = (parse_request_id(call), call.services.random()?);
+    let (id, random) = (parse_request_id(path), call.services.random()?);
     let done = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         let decided = decide(tx, &realm, id, decision, random, &call.caller)?.into_inner();
         decided.map_err(|error| {
             HandlerError::Response(match error {
-                DecideGroupRequestError::NotFound(_) => request_not_found(call),
+                DecideGroupRequestError::NotFound(_) => request_not_found(&path.id),
                 DecideGroupRequestError::AlreadyDecided { from, to } => IamError::bad_request(format!(
                     "Invalid group request transition: {} -> {}",
                     status_name(from),
@@ -233,5 +237,5 @@ async fn apply_decision(
             })
         })
     });
-    load_written_request(call, done.await?).await
+    load_written_request(call, &path.id, done.await?).await
 }

@@ -17,17 +17,17 @@ async fn request_has_indigo_iam_format_throughout_its_lifecycle() {
     let fixture = Fixture::new();
     let (pat, max) = (TestCaller::UserToken(USER, "openid profile iam:self.write"), TestCaller::Session(MANAGER));
     let new = json!({ "groupName": "/CMS", "notes": " I run the shifts. " });
-    let (status, made) = send_json(&fixture, pat, "POST", PATH, &new).await;
-    assert_eq!(status, 200, "{made}");
-    let at = made["creationTime"].clone();
+    let (status, created) = send_json(&fixture, pat, "POST", PATH, &new).await;
+    assert_eq!(status, 200, "{created}");
+    let at = created["creationTime"].clone();
     assert!(at.as_u64().is_some());
-    let wanted = json!({
-        "uuid": made["uuid"], "userUuid": USER.to_string(), "userFullName": "pat", "username": "pat",
+    let expected = json!({
+        "uuid": created["uuid"], "userUuid": USER.to_string(), "userFullName": "pat", "username": "pat",
         "groupName": "cms", "groupUuid": CMS.to_string(), "status": "PENDING", "notes": "I run the shifts.",
         "creationTime": at, "lastUpdateTime": at,
     });
-    assert_eq!(made, wanted);
-    let list = json!({ "totalResults": 1, "itemsPerPage": 1, "startIndex": 1, "Resources": [made] });
+    assert_eq!(created, expected);
+    let list = json!({ "totalResults": 1, "itemsPerPage": 1, "startIndex": 1, "Resources": [created] });
     for (by, query) in [(pat, ""), (max, "?status=PENDING"), (max, "?username=pat&groupName=cms&status=pending")] {
         assert_eq!(
             send_json(&fixture, by, "GET", &format!("{PATH}{query}"), &Value::Null).await,
@@ -35,26 +35,29 @@ async fn request_has_indigo_iam_format_throughout_its_lifecycle() {
             "{query}"
         );
     }
-    let item_path = format!("{PATH}/{}", made["uuid"].as_str().unwrap());
+    let item_path = format!("{PATH}/{}", created["uuid"].as_str().unwrap());
     assert_eq!(send_json(&fixture, TestCaller::Session(MIRA), "GET", &item_path, &Value::Null).await.0, 403);
-    let said = |text: &str| (400, json!({ "error": text }));
-    assert_eq!(send_json(&fixture, pat, "POST", PATH, &new).await, said("Group request already exists for [pat, CMS]"));
-    let refuse = async |reason: &str| {
+    let bad_request = |text: &str| (400, json!({ "error": text }));
+    assert_eq!(
+        send_json(&fixture, pat, "POST", PATH, &new).await,
+        bad_request("Group request already exists for [pat, CMS]")
+    );
+    let reject = async |reason: &str| {
         send_json(&fixture, max, "POST", &format!("{item_path}/reject{reason}"), &Value::Null).await
     };
-    assert_eq!(refuse("").await, said("Reject motivation cannot be empty"));
+    assert_eq!(reject("").await, bad_request("Reject motivation cannot be empty"));
     assert_eq!(send_json(&fixture, pat, "POST", &format!("{item_path}/approve"), &Value::Null).await.0, 403);
     let (status, approved) = send_json(&fixture, max, "POST", &format!("{item_path}/approve"), &Value::Null).await;
     assert_eq!((status, &approved["status"]), (200, &json!("APPROVED")));
-    assert_eq!(refuse("?motivation=late").await, said("Invalid group request transition: APPROVED -> REJECTED"));
+    assert_eq!(reject("?motivation=late").await, bad_request("Invalid group request transition: APPROVED -> REJECTED"));
     assert_eq!(
         send_json(&fixture, pat, "POST", PATH, &new).await,
-        said("User [pat] is already member of the group [CMS]")
+        bad_request("User [pat] is already member of the group [CMS]")
     );
     assert_eq!(send_json(&fixture, pat, "DELETE", &item_path, &Value::Null).await.0, 403, "it waits no more");
     assert_eq!(fixture.call_as_admin("DELETE", &item_path, &Value::Null).await.status, 204);
-    let gone = format!("Group request with UUID [{}] does not exist", made["uuid"].as_str().unwrap());
-    assert_eq!(fixture.send_change("GET", &item_path, Value::Null).await, said(&gone));
+    let gone = format!("Group request with UUID [{}] does not exist", created["uuid"].as_str().unwrap());
+    assert_eq!(fixture.send_change("GET", &item_path, Value::Null).await, bad_request(&gone));
 }
 
 #[tokio::test]
@@ -94,8 +97,8 @@ async fn only_permitted_callers_read_decide_and_delete_requests() {
             ("POST", "/approve", decides),
             ("DELETE", "", removes),
         ] {
-            let (_, made) = send_json(&fixture, TestCaller::Session(USER), "POST", PATH, &new).await;
-            let item_path = format!("{PATH}/{}", made["uuid"].as_str().unwrap());
+            let (_, created) = send_json(&fixture, TestCaller::Session(USER), "POST", PATH, &new).await;
+            let item_path = format!("{PATH}/{}", created["uuid"].as_str().unwrap());
             let response = fixture.send(by, method, &format!("{item_path}{what}"), &[], "").await;
             assert_eq!(response.status, status, "{method} {what} by {by:?}: {}", response.text);
             // Reset for the next caller: no request exists, and the user is not a member.

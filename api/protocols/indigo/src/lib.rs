@@ -24,6 +24,7 @@ mod objects;
 mod operation;
 mod password;
 mod password_reset;
+mod path;
 mod policy;
 mod registration;
 pub mod scim;

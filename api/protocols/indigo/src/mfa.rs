@@ -16,7 +16,8 @@ use woad_identity::factor::{self, AddFactorError, ChangeFactorError, TotpSecret,
 use woad_identity::rejection::RejectionKind;
 
 use crate::fields::{account_not_found, parse_account_id};
-use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::path::IdPath;
 
 const CODE_PARAMS: &[&str] = &["code"];
 
@@ -97,7 +98,11 @@ impl<A: OperationResponse> OperationResponse for FactorResponse<A> {
     }
 }
 
-async fn load_settings(call: &IamCall, id: UserId, permission: Permission) -> Result<Json<MfaSettingsView>, IamError> {
+async fn load_settings(
+    call: &MemberCall,
+    id: UserId,
+    permission: Permission,
+) -> Result<Json<MfaSettingsView>, IamError> {
     let factors = call.read(|view| {
         let access = call.authorize_read(view, permission)?;
         access.user(id)?.ok_or_else(|| account_not_found(&id.to_string()))?;
@@ -115,8 +120,8 @@ async fn show_own_settings(call: IamCall) -> Result<Json<MfaSettingsView>, IamEr
     load_settings(&call, id, Permission::ReadUser(id)).await
 }
 
-async fn show_account_settings(call: IamCall) -> Result<Json<MfaSettingsView>, IamError> {
-    let id = parse_account_id(&call, 0)?;
+async fn show_account_settings(call: IamCall<(), IdPath>) -> Result<Json<MfaSettingsView>, IamError> {
+    let id = parse_account_id(&call.path.id)?;
     load_settings(&call, id, Permission::ReadAccount(id)).await
 }
 
@@ -167,8 +172,8 @@ async fn disable(call: IamCall) -> Result<FactorResponse<EmptyResponse<200>>, Ia
 }
 
 /// Removes a user's second factors. A user who has none is left unchanged.
-async fn reset(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
-    let id = parse_account_id(&call, 0)?;
+async fn reset(call: IamCall<(), IdPath>) -> Result<EmptyResponse<200>, IamError> {
+    let id = parse_account_id(&call.path.id)?;
     let done = call.transact(|tx| {
         call.authorize_read(tx, Permission::ResetFactors(id))?
             .user(id)?

@@ -21,7 +21,8 @@ use woad_identity::text::trim;
 use woad_identity::user::is_email;
 use zeroize::Zeroizing;
 
-use crate::operation::{IamCall, Operation, OperationTable, RedirectResponse};
+use crate::operation::{IamCall, MemberCall, Operation, OperationTable, RedirectResponse};
+use crate::path::TokenPath;
 
 const TOKEN_PATH: &str = "/iam/password-reset/token/{token}";
 
@@ -81,10 +82,7 @@ async fn request_link(call: IamCall) -> Result<TextResponse, IamError> {
 }
 
 /// Returns the link that a token belongs to, if it is still valid.
-async fn find_valid_link(
-    call: &IamCall<impl Sized>,
-    token: &str,
-) -> Result<Option<(TokenHash, link::LiveLink)>, IamError> {
+async fn find_valid_link(call: &MemberCall, token: &str) -> Result<Option<(TokenHash, link::LiveLink)>, IamError> {
     call.check_throttle("link", token)?;
     let Some(hash) = TokenHash::from_presented(token) else { return Ok(None) };
     let lookup = call.view(Freshness::Linearizable, |view| Ok(link::validate(view, call.realm_id(), &hash)?));
@@ -95,14 +93,14 @@ fn link_not_found() -> TextResponse {
     text_response(StatusCode::NOT_FOUND, "No account found for this reset key")
 }
 
-async fn check_link(call: IamCall) -> Result<TextResponse, IamError> {
-    let found = find_valid_link(&call, call.path_param(0)).await?;
+async fn check_link(call: IamCall<(), TokenPath>) -> Result<TextResponse, IamError> {
+    let found = find_valid_link(&call, &call.path.token).await?;
     Ok(found.map_or_else(link_not_found, |_| text_response(StatusCode::OK, "ok")))
 }
 
 /// Redirects to our own page, which has the form and explains what to do if the link is no longer valid.
-async fn redirect_to_page(call: IamCall) -> Result<RedirectResponse, IamError> {
-    let token = call.path_param(0);
+async fn redirect_to_page(call: IamCall<(), TokenPath>) -> Result<RedirectResponse, IamError> {
+    let token = call.path.token.as_str();
     let is_well_formed = TokenHash::from_presented(token).is_some();
     Ok(RedirectResponse(format!("/link/{}", if is_well_formed { token } else { "-" })))
 }

@@ -11,6 +11,7 @@ use woad_identity::scope::system::SYSTEM_SCOPES;
 use woad_identity::step::{HandlerError, TransactionStep};
 
 use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::path::IdPath;
 
 /// The offset added to the ID of a realm's custom scope. It leaves room for the system scopes of later releases.
 const CUSTOM_ID_OFFSET: u64 = 1_000;
@@ -102,9 +103,10 @@ fn load_scopes(call: &MemberCall, read: &impl Read) -> Result<Vec<(ScopeView, Op
 /// Loads the scope whose ID is in the path.
 fn load_scope(
     call: &MemberCall,
+    path: &IdPath,
     read: &impl Read,
 ) -> Result<(ScopeView, Option<RealmScopeId>), HandlerError<IamError>> {
-    let id = call.path_param(0).parse::<u64>().ok();
+    let id = path.id.parse::<u64>().ok();
     let found = load_scopes(call, read)?.into_iter().find(|(scope, _)| Some(scope.id) == id);
     Ok(found.ok_or_else(|| IamError::not_found("Scope id not found"))?)
 }
@@ -117,10 +119,10 @@ async fn list(call: IamCall) -> Result<Json<Vec<ScopeView>>, IamError> {
     scopes.await.map(Json)
 }
 
-async fn show(call: IamCall) -> Result<Json<ScopeView>, IamError> {
+async fn show(call: IamCall<(), IdPath>) -> Result<Json<ScopeView>, IamError> {
     let scope = call.read(|view| {
         call.authorize(view, Permission::ReadScopes)?;
-        Ok(load_scope(&call, view)?.0)
+        Ok(load_scope(&call, &call.path, view)?.0)
     });
     scope.await.map(Json)
 }
@@ -146,11 +148,11 @@ fn load_saved_scope(call: &MemberCall, tx: &Tx<'_>, value: &str) -> Result<Scope
     Ok(found.ok_or_else(|| AbortError::corrupt("a scope that was just written"))?.0)
 }
 
-async fn replace(call: IamCall<SaveScopeRequest>) -> Result<Json<ScopeView>, IamError> {
+async fn replace(call: IamCall<SaveScopeRequest, IdPath>) -> Result<Json<ScopeView>, IamError> {
     let body = call.body(Permission::Administer).await?;
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
-        let (old, _) = load_scope(&call, tx)?;
+        let (old, _) = load_scope(&call, &call.path, tx)?;
         if body.value.as_ref().is_some_and(|value| !value.is_empty() && *value != old.value) {
             let text = format!("The value of a scope never changes: remove {} and add another one", old.value);
             return Err(IamError::bad_request(text).into());
@@ -161,10 +163,10 @@ async fn replace(call: IamCall<SaveScopeRequest>) -> Result<Json<ScopeView>, Iam
     done.await.map(|done| Json(done.value))
 }
 
-async fn delete(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
+async fn delete(call: IamCall<(), IdPath>) -> Result<EmptyResponse<200>, IamError> {
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
-        match load_scope(&call, tx)? {
+        match load_scope(&call, &call.path, tx)? {
             (scope, Some(id)) if scope.id > CUSTOM_ID_OFFSET => {
                 Ok(realm_scope::delete(tx, call.realm_id(), id, &call.caller).into_result()?)
             }

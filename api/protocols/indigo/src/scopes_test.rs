@@ -20,13 +20,13 @@ async fn scopes_are_created_updated_and_deleted() {
     assert_eq!((status, &jobs["id"], &jobs["value"]), (200, &json!(1001), &json!("jobs:/")));
     assert_eq!(fixture.send_change("POST", PATH, json!({ "value": "jobs:/" })).await.0, 409);
     assert_eq!(fixture.send_change("POST", PATH, json!({ "value": "openid" })).await.0, 409);
-    let one = format!("{PATH}/1001");
+    let item_path = format!("{PATH}/1001");
     let before = fixture.revision();
-    assert_eq!(fixture.send_change("PUT", &one, jobs.clone()).await, (200, jobs));
+    assert_eq!(fixture.send_change("PUT", &item_path, jobs.clone()).await, (200, jobs));
     assert_eq!(fixture.revision(), before, "nothing is written");
-    let (status, changed) = fixture.send_change("PUT", &one, json!({ "restricted": true })).await;
+    let (status, changed) = fixture.send_change("PUT", &item_path, json!({ "restricted": true })).await;
     assert_eq!((status, &changed["restricted"], &changed["description"]), (200, &json!(true), &json!(null)));
-    assert_eq!(fixture.send_change("PUT", &one, json!({ "value": "other" })).await.0, 400);
+    assert_eq!(fixture.send_change("PUT", &item_path, json!({ "value": "other" })).await.0, 400);
 
     // Updating a system scope keeps its ID.
     let update = json!({ "value": "profile", "description": "Who you are" });
@@ -38,7 +38,7 @@ async fn scopes_are_created_updated_and_deleted() {
     let path = format!("{PATH}/{}", administration["id"]);
     assert_eq!(fixture.send_change("PUT", &path, json!({ "defaultScope": true })).await.0, 400);
 
-    assert_eq!(fixture.send_change("DELETE", &one, json!(null)).await, (200, json!("")));
-    assert_eq!(fixture.send_change("DELETE", &one, json!(null)).await.0, 404);
-    assert_eq!(fixture.get(&one.replace("1001", "2")).await, profile);
+    assert_eq!(fixture.send_change("DELETE", &item_path, json!(null)).await, (200, json!("")));
+    assert_eq!(fixture.send_change("DELETE", &item_path, json!(null)).await.0, 404);
+    assert_eq!(fixture.get(&item_path.replace("1001", "2")).await, profile);
 }

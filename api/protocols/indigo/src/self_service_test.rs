@@ -15,7 +15,7 @@ async fn client_sees_only_user_data_covered_by_its_scopes() {
     fixture.patch_client("robot", &ClientPatch { scope, ..ClientPatch::default() });
     let account = format!("/iam/account/{MIRA}");
     let rest = ["labels", "attributes", "authorities", "managed-groups", "clients"];
-    let mut rest: Vec<String> = rest.iter().map(|what| format!("{account}/{what}")).collect();
+    let mut rest: Vec<String> = rest.iter().map(|name| format!("{account}/{name}")).collect();
     rest.extend(["/iam/me/authorities", "/iam/account/me/clients", "/iam/api/approved"].map(str::to_owned));
     let groups = [format!("{account}/groups"), "/iam/account/me/groups".to_owned()];
     for (scopes, sees_groups, sees_rest) in
@@ -56,7 +56,7 @@ async fn users_unlink_their_own_certificates() {
         let path = format!("/iam/account-linking/X509?{query}");
         fixture.send(by, "DELETE", &path, &[], "").await.status
     };
-    let left = || fixture.read_as_system(|seen| Ok(seen.user(MIRA)?.unwrap().row.certificates.len()));
+    let left = || fixture.read_as_system(|item| Ok(item.user(MIRA)?.unwrap().row.certificates.len()));
     assert_eq!(unlink("").await, 400);
     for (query, then) in [
         ("certificateSubject=CN%3DMira,C%3DIT&certificateIssuer=CN%3DElse,C%3DIT", 2),

@@ -91,7 +91,7 @@ async fn bound_token_requires_fresh_proof_of_its_key() {
     let ask = async |scheme: &str, token: &str, proof: Option<&str>| {
         let authorization = format!("{scheme} {token}");
         let headers: Vec<_> =
-            [("authorization", authorization.as_str())].into_iter().chain(proof.map(|it| ("dpop", it))).collect();
+            [("authorization", authorization.as_str())].into_iter().chain(proof.map(|value| ("dpop", value))).collect();
         fixture.call("GET", "/userinfo", &headers, "").await
     };
     let used = key.userinfo_proof(token);

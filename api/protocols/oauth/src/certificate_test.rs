@@ -148,9 +148,9 @@ async fn voms_proxy_limits_groups_in_every_profile_and_in_exchange() {
         let fields = json!({"grant_types": grants, "token_endpoint_auth_method": "none",
             "scope": format!("{profile} {scopes} wlcg.groups:/test.vo/secretary"), "allow_introspection": false});
         register(&fixture, profile, &fields);
-        let asked = EXCHANGE.replace("client_id=cli", &format!("client_id={profile}"));
+        let form = EXCHANGE.replace("client_id=cli", &format!("client_id={profile}"));
         let extra = format!("&scope={}", scopes.replace(' ', "+"));
-        let response = post(&fixture, "/token", &format!("{asked}{extra}+wlcg.groups:/test.vo/secretary")).await;
+        let response = post(&fixture, "/token", &format!("{form}{extra}+wlcg.groups:/test.vo/secretary")).await;
         assert_eq!(response.status, 200, "{profile}: {}", response.text);
         let first = response.json();
         let subject = first["access_token"].as_str().unwrap();
@@ -163,11 +163,11 @@ async fn voms_proxy_limits_groups_in_every_profile_and_in_exchange() {
             let text = token.as_str().unwrap();
             let bearer = format!("Bearer {text}");
             let userinfo = fixture.call("GET", "/userinfo", &[("authorization", &bearer)], "").await;
-            let told = [exchange_test::decode_claims(token), userinfo.json(), fixture.introspect(text).await];
-            let told = json!(told).to_string();
-            assert!(told.contains("production"), "{profile}: {told}");
-            let claims = told.replace("wlcg.groups:/test.vo/secretary", "");
-            assert!(!claims.contains("secretary") && !claims.contains("payroll"), "{profile}: {told}");
+            let all_claims = [exchange_test::decode_claims(token), userinfo.json(), fixture.introspect(text).await];
+            let all_claims = json!(all_claims).to_string();
+            assert!(all_claims.contains("production"), "{profile}: {all_claims}");
+            let claims = all_claims.replace("wlcg.groups:/test.vo/secretary", "");
+            assert!(!claims.contains("secretary") && !claims.contains("payroll"), "{profile}: {all_claims}");
         }
         let id_token = exchange_test::decode_claims(&first["id_token"]).to_string();
         assert!(!id_token.contains("secretary") && !id_token.contains("payroll"), "{profile}: {id_token}");

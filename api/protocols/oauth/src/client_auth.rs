@@ -98,7 +98,7 @@ fn authenticate_client_once(
     let possession = match call.proof.as_deref().filter(|_| tx.level() >= binding::SINCE) {
         None => Ok(call.possession()),
         Some(Ok(proof)) => proof.consume(tx, &realm.key, call.possession())?,
-        Some(Err(fault)) => Err(*fault),
+        Some(Err(failure)) => Err(*failure),
     };
     Ok(possession.map(|possession| (realm, client.with_possession(possession))).map_err(ClientCheckError::from))
 }

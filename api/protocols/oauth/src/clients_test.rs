@@ -69,7 +69,7 @@ async fn public_client_may_send_empty_secret() {
         let requested = post(&fixture, "/token", Some(client), GRANT).await;
         assert_ne!(
             requested.status, 200,
-            "whoever has a secret must show it, and a public client has no token of its own"
+            "a confidential client must send its secret, and a public client gets no token of its own"
         );
     }
 }
@@ -135,8 +135,8 @@ async fn userinfo_accepts_token_for_any_audience() {
     let query = format!("{WEB}&resource=https%3A%2F%2Fse.example");
     let body = fixture.redeem(&fixture.obtain_code(&cookie, &query, WEB_SCOPES).await, "").await.json();
     assert_eq!(decode_jwt_part(&body["access_token"], 1)["aud"], "https://se.example");
-    let told = fixture.userinfo(body["access_token"].as_str().unwrap()).await;
-    assert_eq!((told.status, &told.json()["preferred_username"]), (200, &json!("anna")), "{}", told.text);
+    let response = fixture.userinfo(body["access_token"].as_str().unwrap()).await;
+    assert_eq!((response.status, &response.json()["preferred_username"]), (200, &json!("anna")), "{}", response.text);
 }
 
 /// Some clients join the issuer, which ends in `/`, with a path that begins with `/`.

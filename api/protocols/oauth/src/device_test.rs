@@ -101,8 +101,8 @@ async fn approved_device_gets_tokens() {
         );
         let tokens = response.json();
         assert_eq!(string_field(&tokens, "scope"), SCOPES);
-        let told = fixture.userinfo(&string_field(&tokens, "access_token")).await.json();
-        assert_eq!(string_field(&told, "sub"), ANNA.to_string());
+        let reply = fixture.userinfo(&string_field(&tokens, "access_token")).await.json();
+        assert_eq!(string_field(&reply, "sub"), ANNA.to_string());
         let again = fixture.poll(client, &code).await.json();
         assert_eq!(
             string_field(&again, "refresh_token"),
@@ -169,7 +169,7 @@ async fn rejected_device_requests_report_the_reason() {
     assert_eq!(fixture.call("GET", "/devicecode", &[], "").await.status, 405);
     let before = fixture.revision();
     fixture.post_plain_form("/devicecode", "client_id=other").await;
-    assert_eq!(fixture.revision(), before, "a refusal writes nothing");
+    assert_eq!(fixture.revision(), before, "a rejected request writes nothing");
 }
 
 /// Clients give up on any error other than `authorization_pending` and `slow_down`.
@@ -199,7 +199,7 @@ async fn device_is_told_to_keep_polling_without_quorum() {
         }
         for code in [&*string_field(&denied, "device_code"), "unknown"] {
             let response = fixture.poll("web", code).await;
-            assert_eq!(response.error().1, "temporarily_unavailable", "nothing is refused for good: {error}");
+            assert_eq!(response.error().1, "temporarily_unavailable", "no error is permanent: {error}");
         }
         assert_ne!(fixture.post_plain_form("/devicecode", "client_id=web").await.status, 200);
     }

@@ -84,9 +84,9 @@ async fn unsigned_token_is_rejected_everywhere() {
     let (access, id_token) = (string_field(&tokens, "access_token"), string_field(&tokens, "id_token"));
     for forged in unsigned_variants(access) {
         assert_eq!(fixture.introspect(&forged).await, json!({"active": false}), "{forged}");
-        let told = fixture.userinfo(&forged).await;
-        assert_eq!(told.error(), (401, "invalid_token".to_owned()), "{forged}");
-        assert!(told.header("www-authenticate").contains("error=\"invalid_token\""), "{forged}");
+        let response = fixture.userinfo(&forged).await;
+        assert_eq!(response.error(), (401, "invalid_token".to_owned()), "{forged}");
+        assert!(response.header("www-authenticate").contains("error=\"invalid_token\""), "{forged}");
         let exchanged =
             fixture.post_form("/token", "fts", &format!("{EXCHANGE}&subject_token={forged}&scope=openid")).await;
         assert_eq!(exchanged.error(), (400, "invalid_request".to_owned()), "{forged}");
@@ -208,9 +208,9 @@ async fn authorization_errors_are_returned_by_redirect() {
             response.status,
             response.location()
         );
-        let told = ["error", "state", "iss", "code"].map(|name| response.redirect_parameter(name));
+        let reply = ["error", "state", "iss", "code"].map(|name| response.redirect_parameter(name));
         let issuer = format!("https://{HOST_NAME}/");
-        assert_eq!(told, [Some(error.to_owned()), Some("s1".to_owned()), Some(issuer), None], "{query}");
+        assert_eq!(reply, [Some(error.to_owned()), Some("s1".to_owned()), Some(issuer), None], "{query}");
     }
 }
 
@@ -296,9 +296,9 @@ async fn responses_about_clients_and_users_are_not_cacheable() {
         ("no leave to introspect", fixture.post_form("/introspect", "reader", &presented).await, 403),
         ("a revocation", fixture.post_form("/revoke", "web", "token=unknown").await, 200),
         ("an unknown device", post(&fixture, "/devicecode", "client_id=unknown").await, 401),
-        ("a person", fixture.userinfo(access).await, 200),
+        ("a user", fixture.userinfo(access).await, 200),
         ("nobody", fixture.get("/userinfo").await, 401),
-        ("no person", fixture.userinfo(&robot).await, 403),
+        ("no user", fixture.userinfo(&robot).await, 403),
         ("a new client's secret", register_anonymously(&fixture).await, 201),
         ("a code", fixture.authorize(WEB, Some(&cookie)).await, 303),
     ] {

@@ -51,8 +51,8 @@ async fn invalid_token_requests_get_their_error_code() {
     ];
     for (form, status, error) in table {
         let response = fixture.post_form("/token", "reader", &form).await;
-        let shown: String = form.chars().take(80).collect();
-        assert_eq!(response.error(), (status, error.to_owned()), "{shown}: {}", response.text);
+        let excerpt: String = form.chars().take(80).collect();
+        assert_eq!(response.error(), (status, error.to_owned()), "{excerpt}: {}", response.text);
         assert_eq!(response.headers["cache-control"], "no-store");
     }
     let idle = fixture.post_form("/token", "idle", grant).await;
@@ -90,7 +90,7 @@ async fn unauthenticated_clients_all_get_the_same_error() {
             assert_eq!(response.error(), (401, "invalid_client".to_owned()), "{path} {authorization}");
             assert!(response.headers.contains_key("www-authenticate"));
         }
-        let nobody = fixture
+        let unknown = fixture
             .call(
                 "POST",
                 path,
@@ -98,7 +98,7 @@ async fn unauthenticated_clients_all_get_the_same_error() {
                 "grant_type=client_credentials&token=x&client_id=reader",
             )
             .await;
-        assert_eq!(nobody.error(), (401, "invalid_client".to_owned()), "{path}");
+        assert_eq!(unknown.error(), (401, "invalid_client".to_owned()), "{path}");
     }
 }
 

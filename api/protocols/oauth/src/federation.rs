@@ -5,7 +5,7 @@ use http::StatusCode;
 use http::header::CONTENT_TYPE;
 use raft_store_core::{Freshness, StoredRecord};
 use serde_json::Value;
-use woad_connectors::federation::{self as members, FederationRegistrationError};
+use woad_connectors::federation::{self as federation_connector, FederationRegistrationError};
 use woad_http::media_type::MediaType;
 use woad_http::services::RandomError;
 use woad_http::{
@@ -96,7 +96,7 @@ pub(crate) async fn register(services: Services, mut call: OptionalAuthCall) -> 
     let (statement, context) =
         (first.unwrap_or_else(|| String::from_utf8_lossy(&body).into_owned()), &call.incoming.context);
     let key = load_or_create_key(&services, context, &call.realm).await?;
-    let result = members::register_explicitly(&services, (context, &call.realm), &statement).await;
+    let result = federation_connector::register_explicitly(&services, (context, &call.realm), &statement).await;
     services.metrics.record_registration(match &result {
         Ok(_) => RegistrationOutcome::Registered,
         Err(FederationRegistrationError::Store(_) | FederationRegistrationError::Random(_)) => {

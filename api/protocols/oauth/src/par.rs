@@ -40,7 +40,7 @@ impl PushError {
             Self::Client(auth_error) => return auth_error.into_oauth_error(client_id),
             Self::Store(error) => return error.into(),
             Self::Random(none) => return UnavailableError::from(none).into(),
-            Self::Request(AuthorizeRequestError::Redirect(fault)) => match fault.error {
+            Self::Request(AuthorizeRequestError::Redirect(failure)) => match failure.error {
                 AuthorizeError::InvalidScope(_) => OAuthErrorCode::InvalidScope,
                 AuthorizeError::InvalidTarget(_) => OAuthErrorCode::InvalidTarget,
                 AuthorizeError::UnauthorizedClient => OAuthErrorCode::UnauthorizedClient,
@@ -75,7 +75,7 @@ fn store_request(
         Ok(IncomingRequest::Plain(parsed)) => Ok(parsed.as_ref().clone()),
         Ok(IncomingRequest::Signed(signed)) => signed.verify(tx, realm, fetched)?.map_err(PushError::from),
         Ok(IncomingRequest::Pushed(_)) => Err(PushError::RequestUriNotAllowed),
-        Err(fault) => Err(fault.clone().into()),
+        Err(failure) => Err(failure.clone().into()),
     };
     let request = match parsed {
         Ok(parsed) => parsed.resolve(tx, realm, &services.keys)?,

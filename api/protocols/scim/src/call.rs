@@ -47,15 +47,12 @@ pub(crate) struct ScimCall {
     /// The query parameters.
     pub(crate) query: Form,
     context: woad_http::RequestContext,
-    parameters: Vec<String>,
     body: Bytes,
 }
 
 impl ScimCall {
     async fn authenticate(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let mut parameters =
-            incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Scim))?;
-        let source = identity_source::take_source_id(&incoming, &mut parameters)?;
+        let source = identity_source::parse_source_id(&mut incoming).await?;
         let (credential, caller, realm, mut incoming) = if let Some(id) = source.clone() {
             let (source, caller, realm) =
                 Box::pin(AuthenticatedSource::authenticate(services, &mut incoming, id)).await?;
@@ -73,7 +70,7 @@ impl ScimCall {
         };
         let base = build_base_url(&realm, source.as_ref());
         let IncomingRequest { context, parts, .. } = incoming;
-        Ok(Self { credential, caller, realm: realm.key, base_url: base, parts, query, context, parameters, body })
+        Ok(Self { credential, caller, realm: realm.key, base_url: base, parts, query, context, body })
     }
 
     /// Returns the access token with its client and user; `None` on an identity source's endpoint.
@@ -107,11 +104,6 @@ impl ScimCall {
     /// Returns the request context for the store.
     pub(crate) fn request(&self) -> raft_store_core::StoreRequest {
         self.context.store_request()
-    }
-
-    /// Returns the path parameter; empty if the route has none.
-    pub(crate) fn path_parameter(&self) -> &str {
-        self.parameters.first().map_or("", String::as_str)
     }
 
     /// Parses the body as a resource of this type. Errors in it are reported only to callers who have the permission;
@@ -256,6 +248,7 @@ pub(crate) fn build_base_url(realm: &StoredRecord<Realms>, source: Option<&Sourc
 
 impl RouteRequirement<Services> for ScimCall {
     const KIND: RequirementKind = RequirementKind::AccessToken;
+    const OWN_PATH_PARAMS: &'static [&'static str] = identity_source::SOURCE_PATH_PARAMS;
 
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
         Self::authenticate(services, incoming).await

@@ -4,37 +4,33 @@
 use axum::response::Response;
 use http::StatusCode;
 use serde_json::{Value, json};
-use woad_http::{ErrorFormat, IncomingRequest, Rejection, RequirementKind, RouteRequirement, Services};
+use woad_http::{IncomingRequest, Rejection, RequirementKind, RouteRequirement, Services, WithPath};
 use woad_scim_resources::schema::{RESOURCE_TYPES, SCHEMAS, Schema, render_schema, service_provider_config};
 
 use crate::call::build_base_url;
 use crate::error::ScimApiError;
+use crate::path::ResourcePath;
 use crate::{identity_source, response};
 
 /// An unauthenticated request for a discovery document.
 pub(crate) struct DiscoveryCall {
     base: String,
-    parameter: String,
 }
 
 impl RouteRequirement<Services> for DiscoveryCall {
     const KIND: RequirementKind = RequirementKind::Public;
+    const OWN_PATH_PARAMS: &'static [&'static str] = identity_source::SOURCE_PATH_PARAMS;
 
     async fn admit(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
         let realm = identity_source::load_realm(services, (&incoming.context, &incoming.parts)).await?;
-        let mut parameters =
-            incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Scim))?;
-        let source = identity_source::take_source_id(&incoming, &mut parameters)?;
+        let source = identity_source::parse_source_id(&mut incoming).await?;
         let query = incoming.query().map_err(ScimApiError::from)?;
         if query.has("filter") {
             return Err(
                 ScimApiError::from_status(StatusCode::FORBIDDEN, "Discovery endpoints do not support filters").into()
             );
         }
-        Ok(Self {
-            base: build_base_url(&realm, source.as_ref()),
-            parameter: parameters.into_iter().next().unwrap_or_default(),
-        })
+        Ok(Self { base: build_base_url(&realm, source.as_ref()) })
     }
 }
 
@@ -49,8 +45,11 @@ pub(crate) async fn list_schemas(_: Services, call: DiscoveryCall) -> Response {
 }
 
 /// Handles `GET /Schemas/{id}`.
-pub(crate) async fn get_schema(_: Services, call: DiscoveryCall) -> Result<Response, ScimApiError> {
-    let is_requested = |schema: &&&Schema| schema.id.eq_ignore_ascii_case(&call.parameter);
+pub(crate) async fn get_schema(
+    _: Services,
+    WithPath(call, path): WithPath<DiscoveryCall, ResourcePath>,
+) -> Result<Response, ScimApiError> {
+    let is_requested = |schema: &&&Schema| schema.id.eq_ignore_ascii_case(&path.id);
     let schema = SCHEMAS.iter().find(is_requested).ok_or_else(ScimApiError::not_found)?;
     Ok(response::json(StatusCode::OK, &render_schema(schema, &call.base)))
 }
@@ -61,8 +60,11 @@ pub(crate) async fn list_resource_types(_: Services, call: DiscoveryCall) -> Res
 }
 
 /// Handles `GET /ResourceTypes/{id}`.
-pub(crate) async fn get_resource_type(_: Services, call: DiscoveryCall) -> Result<Response, ScimApiError> {
-    let kind = RESOURCE_TYPES.iter().find(|kind| kind.name == call.parameter).ok_or_else(ScimApiError::not_found)?;
+pub(crate) async fn get_resource_type(
+    _: Services,
+    WithPath(call, path): WithPath<DiscoveryCall, ResourcePath>,
+) -> Result<Response, ScimApiError> {
+    let kind = RESOURCE_TYPES.iter().find(|kind| kind.name == path.id).ok_or_else(ScimApiError::not_found)?;
     Ok(response::json(StatusCode::OK, &kind.to_json(&call.base)))
 }
 

@@ -2,9 +2,10 @@
 
 use http::request::Parts;
 use raft_store_core::{Freshness, StoredRecord, View};
+use serde::Deserialize;
 use woad_http::bearer::token_from_header;
 use woad_http::host::{self, RealmLookupError};
-use woad_http::{BearerError, IncomingRequest, RequestContext, Services};
+use woad_http::{BearerError, ErrorFormat, IncomingRequest, Rejection, RequestContext, Services};
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
 use woad_identity::{Caller, SourceId};
@@ -20,16 +21,21 @@ pub(crate) struct AuthenticatedSource {
     pub(crate) sets_passwords: bool,
 }
 
-/// Removes the identity source's ID from the path parameters and returns it. Returns `None` if the path does not belong
-/// to an identity source.
-pub(crate) fn take_source_id(
-    incoming: &IncomingRequest,
-    parameters: &mut Vec<String>,
-) -> Result<Option<SourceId>, ScimApiError> {
-    if !incoming.parts.uri.path().starts_with("/scim/v2/idm/") || parameters.is_empty() {
-        return Ok(None);
-    }
-    SourceId::parse(&parameters.remove(0)).map(Some).map_err(|_| ScimApiError::not_found())
+/// The path parameter that specifies an identity source. Only the routes under a source's base URL have it.
+#[derive(Deserialize)]
+struct SourcePath {
+    #[serde(rename = "manager")]
+    source: Option<String>,
+}
+
+/// The names of the path parameters that [`parse_source_id`] reads.
+pub(crate) const SOURCE_PATH_PARAMS: &[&str] = &["manager"];
+
+/// Validates the path parameters and returns the identity source's ID. Returns `None` if the path does not belong to an
+/// identity source.
+pub(crate) async fn parse_source_id(incoming: &mut IncomingRequest) -> Result<Option<SourceId>, Rejection> {
+    let path: SourcePath = incoming.path().await.map_err(|rejection| rejection.respond(ErrorFormat::Scim))?;
+    Ok(path.source.map(|id| SourceId::parse(&id)).transpose().map_err(|_| ScimApiError::not_found())?)
 }
 
 /// Loads the realm that a request is addressed to.
@@ -38,7 +44,7 @@ pub(crate) async fn load_realm(
     (context, parts): (&RequestContext, &Parts),
 ) -> Result<StoredRecord<Realms>, ScimApiError> {
     host::resolve_realm(services, context, parts).await.map_err(|error| match error {
-        RealmLookupError::Rejected(refused) => ScimApiError::from(refused),
+        RealmLookupError::Rejected(rejection) => ScimApiError::from(rejection),
         RealmLookupError::Store(error) => ScimApiError::from(error),
     })
 }

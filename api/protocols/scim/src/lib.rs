@@ -27,6 +27,7 @@ mod me;
 mod normalize;
 mod openapi;
 mod patch;
+mod path;
 mod resource;
 mod response;
 mod search;
@@ -64,16 +65,16 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/scim/v2/Users", users::create))
         .with(Route::post("/scim/v2/Users/.search", search::search_users))
         .with(Route::get("/scim/v2/Users/{id}", users::read_one))
-        .with(Route::put("/scim/v2/Users/{id}", users::replace_one))
-        .with(Route::patch("/scim/v2/Users/{id}", users::patch_one))
-        .with(Route::delete("/scim/v2/Users/{id}", users::delete_one))
+        .with(Route::put("/scim/v2/Users/{id}", users::handle_replace))
+        .with(Route::patch("/scim/v2/Users/{id}", users::handle_patch))
+        .with(Route::delete("/scim/v2/Users/{id}", users::handle_delete))
         .with(Route::get("/scim/v2/Groups", search::list_groups))
         .with(Route::post("/scim/v2/Groups", groups::create))
         .with(Route::post("/scim/v2/Groups/.search", search::search_groups))
         .with(Route::get("/scim/v2/Groups/{id}", groups::read_one))
-        .with(Route::put("/scim/v2/Groups/{id}", groups::replace_one))
-        .with(Route::patch("/scim/v2/Groups/{id}", groups::patch_one))
-        .with(Route::delete("/scim/v2/Groups/{id}", groups::delete_one))
+        .with(Route::put("/scim/v2/Groups/{id}", groups::handle_replace))
+        .with(Route::patch("/scim/v2/Groups/{id}", groups::handle_patch))
+        .with(Route::delete("/scim/v2/Groups/{id}", groups::handle_delete))
         .with(Route::get("/scim/v2/Me", me::read))
         .with(Route::put("/scim/v2/Me", me::replace))
         .with(Route::patch("/scim/v2/Me", me::patch))
@@ -96,16 +97,16 @@ pub fn source_routes() -> Routes<Services> {
         .with(Route::post("/scim/v2/idm/{manager}/Users", users::create))
         .with(Route::post("/scim/v2/idm/{manager}/Users/.search", search::search_users))
         .with(Route::get("/scim/v2/idm/{manager}/Users/{id}", users::read_one))
-        .with(Route::put("/scim/v2/idm/{manager}/Users/{id}", users::replace_one))
-        .with(Route::patch("/scim/v2/idm/{manager}/Users/{id}", users::patch_one))
-        .with(Route::delete("/scim/v2/idm/{manager}/Users/{id}", users::delete_one))
+        .with(Route::put("/scim/v2/idm/{manager}/Users/{id}", users::handle_replace))
+        .with(Route::patch("/scim/v2/idm/{manager}/Users/{id}", users::handle_patch))
+        .with(Route::delete("/scim/v2/idm/{manager}/Users/{id}", users::handle_delete))
         .with(Route::get("/scim/v2/idm/{manager}/Groups", search::list_groups))
         .with(Route::post("/scim/v2/idm/{manager}/Groups", groups::create))
         .with(Route::post("/scim/v2/idm/{manager}/Groups/.search", search::search_groups))
         .with(Route::get("/scim/v2/idm/{manager}/Groups/{id}", groups::read_one))
-        .with(Route::put("/scim/v2/idm/{manager}/Groups/{id}", groups::replace_one))
-        .with(Route::patch("/scim/v2/idm/{manager}/Groups/{id}", groups::patch_one))
-        .with(Route::delete("/scim/v2/idm/{manager}/Groups/{id}", groups::delete_one))
+        .with(Route::put("/scim/v2/idm/{manager}/Groups/{id}", groups::handle_replace))
+        .with(Route::patch("/scim/v2/idm/{manager}/Groups/{id}", groups::handle_patch))
+        .with(Route::delete("/scim/v2/idm/{manager}/Groups/{id}", groups::handle_delete))
 }
 
 /// Builds the router of the whole protocol, wrapped in the limit, logging and metrics middleware. It also responds to

@@ -133,8 +133,8 @@ async fn in_memory_lists_return_the_same_pages_as_records() {
     for group in ["staff", "Anna's friends"] {
         assert_eq!(fixture.create_group(group, json!({})).await.status, 201);
     }
-    let made = fixture.get("/Users?sortBy=userName").await.json()["Resources"][1]["meta"]["created"].clone();
-    let at_once = |op: &str| format!("meta.created {op} {made}");
+    let created = fixture.get("/Users?sortBy=userName").await.json()["Resources"][1]["meta"]["created"].clone();
+    let at_once = |op: &str| format!("meta.created {op} {created}");
     let filters = [
         "",
         "userName sw \"ann\"",

@@ -50,7 +50,7 @@ async fn each_role_is_limited_to_its_token_scopes() {
         ("/Me".to_owned(), &user),
     ];
     let mut cells = 0;
-    for (role, token, person, capabilities) in &roles {
+    for (role, token, user_id, capabilities) in &roles {
         for (path, body) in &resources {
             for method in METHODS {
                 let body = match method {
@@ -86,7 +86,7 @@ async fn each_role_is_limited_to_its_token_scopes() {
                 if expected != 200 {
                     response.error();
                 }
-                assert!(*person || !me || expected != 200);
+                assert!(*user_id || !me || expected != 200);
                 cells += 1;
             }
         }
@@ -256,8 +256,8 @@ async fn user_administrator_cannot_manage_more_privileged_users() {
             assert!(response.text.contains("more permissions"), "{}", response.text);
         }
     }
-    let shown = fixture.get(&format!("/Users/{pia}?attributes={INDIGO_USER}:authorities")).await.json();
-    assert_eq!(shown[INDIGO_USER]["authorities"], json!(["ROLE_USER", "ROLE_PEOPLE_ADMIN"]));
+    let fetched = fixture.get(&format!("/Users/{pia}?attributes={INDIGO_USER}:authorities")).await.json();
+    assert_eq!(fetched[INDIGO_USER]["authorities"], json!(["ROLE_USER", "ROLE_PEOPLE_ADMIN"]));
     assert_eq!(
         fixture.find("/Users", &format!("{INDIGO_USER}:authorities eq \"ROLE_PEOPLE_ADMIN\"")).await.json()["totalResults"],
         1
@@ -283,7 +283,7 @@ async fn group_managers_create_subgroups_of_their_groups() {
     };
     assert_eq!(make(None).await.status, 403);
     assert_eq!(make(Some(&theirs)).await.status, 403);
-    let made = make(Some(&ours)).await;
-    assert_eq!(made.status, 201, "{}", made.text);
-    assert_eq!(fixture.send("DELETE", &format!("/Groups/{}", made.id()), Some(&token), &[], "").await.status, 204);
+    let created = make(Some(&ours)).await;
+    assert_eq!(created.status, 201, "{}", created.text);
+    assert_eq!(fixture.send("DELETE", &format!("/Groups/{}", created.id()), Some(&token), &[], "").await.status, 204);
 }

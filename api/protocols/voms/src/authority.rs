@@ -326,8 +326,8 @@ impl AttributeAuthority {
             let page = store.view(&request, Freshness::Linearizable, page).await.map_err(unavailable)?.value?;
             subjects.extend(page.members.into_iter().flat_map(|member| member.subjects));
             if subjects.len() > MAX_MEMBERS {
-                let fault = format!("more than {MAX_MEMBERS} members: ask for a group");
-                return Err(VomsError::new(VomsErrorCode::BadRequest, fault));
+                let failure = format!("more than {MAX_MEMBERS} members: ask for a group");
+                return Err(VomsError::new(VomsErrorCode::BadRequest, failure));
             }
             after = page.next;
             if after.is_none() {

@@ -71,7 +71,7 @@ fn flatten_result<T>(result: Result<Result<T, ConnectionTestError>, ConnectorErr
         Ok(response) => Ok(response),
         Err(ConnectorError::Store(error)) => Err(error),
         Err(ConnectorError::Setting(invalid)) => Ok(Err(SourceChangeError::from(invalid).into())),
-        Err(fault) => Ok(Err(ConnectionTestError::Failed(fault.to_string()))),
+        Err(failure) => Ok(Err(ConnectionTestError::Failed(failure.to_string()))),
     }
 }
 

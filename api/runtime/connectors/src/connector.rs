@@ -154,12 +154,12 @@ impl SourceConnector {
     }
 
     /// Counts and logs that the source gave no usable response.
-    pub(crate) fn record_failure(&self, operation: &'static str, fault: &ConnectorError) {
-        if fault.is_internal() || matches!(fault, ConnectorError::BackingOff) {
+    pub(crate) fn record_failure(&self, operation: &'static str, error: &ConnectorError) {
+        if error.is_internal() || matches!(error, ConnectorError::BackingOff) {
             return;
         }
         let source = self.source();
-        tracing::warn!(realm = %source.realm, manager = %source.id, asked_for = operation, error = %fault, "a request to an identity source failed");
+        tracing::warn!(realm = %source.realm, manager = %source.id, asked_for = operation, error = %error, "a request to an identity source failed");
         self.record_outcome(operation, "failed");
     }
 }

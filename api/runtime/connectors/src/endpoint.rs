@@ -24,7 +24,7 @@ fn unexpected_status(response: &OutgoingResponse) -> ConnectorError {
 }
 
 fn parse_response<T: serde::de::DeserializeOwned>(response: &OutgoingResponse) -> Result<T, ConnectorError> {
-    let message = r#"the endpoint's answer is not {"groups": [{"name": "…"}], "authorizations": {"…": ["…"]}}"#;
+    let message = r#"the endpoint's response is not {"groups": [{"name": "…"}], "authorizations": {"…": ["…"]}}"#;
     serde_json::from_slice(&response.body).map_err(|_| ConnectorError::BadResponse(message.to_owned()))
 }
 

@@ -65,8 +65,8 @@ impl ConnectorError {
 }
 
 impl From<ConnectorError> for UnavailableError {
-    fn from(fault: ConnectorError) -> Self {
-        match fault {
+    fn from(failure: ConnectorError) -> Self {
+        match failure {
             ConnectorError::Store(error) => error.into(),
             ConnectorError::Busy(error) => error.into(),
             ConnectorError::Random(error) => error.into(),

@@ -28,7 +28,7 @@ fn candidate_sources(
         let Some(connector) = connectors.into_iter().find(|connector| connector.source().id == *id) else {
             return Ok(Vec::new());
         };
-        let managed = connector.source().find_user(view, user)?.and_then(|person| person.row.managed);
+        let managed = connector.source().find_user(view, user)?.and_then(|user_id| user_id.row.managed);
         let key = managed.map(|managed| LookupKey::for_existing_user(connector.source(), &managed));
         return Ok(key.map(|key| (connector, key)).into_iter().collect());
     }
@@ -97,8 +97,8 @@ async fn verify_at_sources(
         let verdict = query_source(&connector, key, password, now_ms)
             .await
             .inspect_err(|error| connector.record_failure("password", error));
-        let person = match verdict {
-            Ok(PasswordVerdict::Accepted(person)) => person,
+        let user_id = match verdict {
+            Ok(PasswordVerdict::Accepted(user_id)) => user_id,
             Ok(PasswordVerdict::Rejected) => {
                 connector.record_outcome("password", "refused");
                 return Ok(false);
@@ -121,7 +121,7 @@ async fn verify_at_sources(
             }
         };
         connector.record_outcome("password", "done");
-        return upsert_verified_user(source_context, &connector, (&person, now_ms), attempt).await;
+        return upsert_verified_user(source_context, &connector, (&user_id, now_ms), attempt).await;
     }
     failure.flatten().map_or(Ok(false), Err)
 }
@@ -130,19 +130,19 @@ async fn verify_at_sources(
 async fn upsert_verified_user(
     source_context: &SourceRequestContext<'_>,
     connector: &SourceConnector,
-    (person, read_ms): (&MappedUser, u64),
+    (user_id, read_ms): (&MappedUser, u64),
     attempt: &mut SignInAttempt,
 ) -> Result<bool, ConnectorError> {
     let source = connector.source();
-    let upserted = source_context.upsert_user(source, (person, None), true, read_ms).await?;
-    let Some(user) = upserted.user.filter(|_| person.active) else {
+    let upserted = source_context.upsert_user(source, (user_id, None), true, read_ms).await?;
+    let Some(user) = upserted.user.filter(|_| user_id.active) else {
         let (manager, detail) = (&source.id, format!("{:?}", upserted.outcome));
         tracing::info!(realm = %source.realm, %manager, detail, "the password is correct, but the user is not allowed to sign in");
         return Ok(false);
     };
     if source.duration_ms(setting::KEEP_FOR) != 0 {
         let write = source_context.transact(source, WriteMode::Commit, |tx, _| {
-            source.find_user(tx, user)?.map(|it| record_sign_in(tx, source, it)).transpose()
+            source.find_user(tx, user)?.map(|value| record_sign_in(tx, source, value)).transpose()
         });
         write.await?;
     }

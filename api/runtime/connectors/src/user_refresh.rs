@@ -192,8 +192,10 @@ async fn refresh_if_stale(
                 } else if matches!(error, ConnectorError::BadResponse(_)) {
                     *failed = Some(Instant::now());
                 }
-                let (responded_ms, keep_for) =
-                    (target.stored_ms.max(last.map_or(0, |it| it.requested_ms)), source.duration_ms(setting::KEEP_FOR));
+                let (responded_ms, keep_for) = (
+                    target.stored_ms.max(last.map_or(0, |value| value.requested_ms)),
+                    source.duration_ms(setting::KEEP_FOR),
+                );
                 if error.is_internal() || keep_for == 0 || responded_ms.saturating_add(keep_for) <= target.now_ms {
                     return Err(error);
                 }

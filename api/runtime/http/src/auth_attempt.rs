@@ -26,7 +26,7 @@ struct AttemptState {
 
 impl std::fmt::Debug for AuthAttempt {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Presentation").field("any", &self.0.get().is_some()).finish()
+        f.debug_struct("AuthAttempt").field("any", &self.0.get().is_some()).finish()
     }
 }
 

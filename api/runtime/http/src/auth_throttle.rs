@@ -48,7 +48,11 @@ impl Services {
                 let known = Box::pin(self.store.view(&request, Freshness::Local, |view| {
                     Ok(client::load_auth_method(view, &realm.key, id)?.is_some())
                 }));
-                if known.await.is_ok_and(|known| known.value) { Ok(()) } else { Err(self.reject_throttled(throttled)) }
+                if known.await.is_ok_and(|candidate| candidate.value) {
+                    Ok(())
+                } else {
+                    Err(self.reject_throttled(throttled))
+                }
             }
             admitted => admitted.map_err(|throttled| self.reject_throttled(throttled)),
         }

@@ -243,7 +243,11 @@ mod tests {
     fn ambiguous_basic_header_yields_both_readings() {
         let readings = |pair: &[u8]| {
             let found = parse_basic(&header(pair)).unwrap();
-            found.into_iter().flatten().map(|one| (one.client_id, one.secret.unwrap_or_default())).collect::<Vec<_>>()
+            found
+                .into_iter()
+                .flatten()
+                .map(|item| (item.client_id, item.secret.unwrap_or_default()))
+                .collect::<Vec<_>>()
         };
         let pair = |id: &str, secret: &str| (id.to_owned(), secret.to_owned());
         assert_eq!(readings(b"a:b"), [pair("a", "b")]);
@@ -276,8 +280,8 @@ mod tests {
             (Some(&long), "", Malformed),
         ];
         for (authorization, form, error) in table {
-            let shown = authorization.map(String::from_utf8_lossy);
-            assert_eq!(parse(authorization, form), Err(error), "{shown:?} {form}");
+            let excerpt = authorization.map(String::from_utf8_lossy);
+            assert_eq!(parse(authorization, form), Err(error), "{excerpt:?} {form}");
         }
         assert_eq!(parse(Some(&header(b"a:b\0")), ""), Err(Malformed));
     }
@@ -285,7 +289,7 @@ mod tests {
     proptest! {
         /// Any value after `Basic` is either a pair of strings without control characters, or malformed.
         #[test]
-        fn any_basic_value_is_a_pair_or_refused(pair: Vec<u8>, raw: Vec<u8>) {
+        fn any_basic_value_is_a_pair_or_rejected(pair: Vec<u8>, raw: Vec<u8>) {
             for value in [header(&pair), [b"Basic ", raw.as_slice()].concat(), raw] {
                 for found in parse_basic(&value).into_iter().flatten().flatten() {
                     prop_assert!(!found.client_id.is_empty());

@@ -6,6 +6,7 @@ use axum::body::Body;
 use axum::extract::{FromRequestParts, RawPathParams, Request};
 use axum::response::{IntoResponse, Response};
 use http::request::Parts;
+use serde::de::DeserializeOwned;
 
 use crate::body;
 use crate::context::{Peer, RequestContext};
@@ -15,7 +16,7 @@ use crate::json::JsonError;
 use crate::limits::{MAX_FORM_BYTES, MAX_JSON_BYTES, MAX_UPLOAD_BYTES};
 use crate::load::RequestPermit;
 use crate::media_type::MediaType;
-use crate::multipart;
+use crate::{multipart, path};
 
 /// The response to a request that is not passed to its handler.
 #[derive(Debug)]
@@ -74,16 +75,16 @@ impl IncomingRequest {
         !hyper::body::Body::is_end_stream(&self.body)
     }
 
-    /// Returns the decoded path parameters, in order.
+    /// Deserializes the decoded path parameters by name. Parameters that `P` does not have are still validated.
     ///
     /// # Errors
     /// [`HttpRequestError::InvalidPath`] when a parameter is empty, is not UTF-8 or contains a control character.
-    pub async fn path_parameters(&mut self) -> Result<Vec<String>, HttpRequestError> {
+    /// [`HttpRequestError::Internal`] when the route lacks a parameter that `P` requires.
+    pub async fn path<P: DeserializeOwned>(&mut self) -> Result<P, HttpRequestError> {
         let params =
             RawPathParams::from_request_parts(&mut self.parts, &()).await.map_err(|_| HttpRequestError::InvalidPath)?;
-        let values: Vec<String> = params.iter().map(|(_, value)| value.to_owned()).collect();
-        let is_valid = values.iter().all(|value| !value.is_empty() && !value.chars().any(char::is_control));
-        if is_valid { Ok(values) } else { Err(HttpRequestError::InvalidPath) }
+        let is_valid = params.iter().all(|(_, value)| !value.is_empty() && !value.chars().any(char::is_control));
+        if is_valid { deserialize_path(params.iter()) } else { Err(HttpRequestError::InvalidPath) }
     }
 
     /// Parses the query parameters.
@@ -130,4 +131,12 @@ impl IncomingRequest {
     pub async fn read_json_bytes(&mut self) -> Result<bytes::Bytes, BodyError> {
         Ok(self.read_bytes(MediaType::Json, MAX_JSON_BYTES).await?)
     }
+}
+
+/// Deserializes a path type from the names and values of the parameters.
+pub(crate) fn deserialize_path<'a, P: DeserializeOwned>(
+    params: impl Iterator<Item = (&'a str, &'a str)>,
+) -> Result<P, HttpRequestError> {
+    let fields = params.map(|(name, value)| (name.to_owned(), serde_json::Value::from(value))).collect();
+    serde_json::from_value(serde_json::Value::Object(fields)).map_err(|_| HttpRequestError::Internal)
 }

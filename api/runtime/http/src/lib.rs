@@ -39,6 +39,7 @@ mod optional_auth;
 mod pacing;
 pub mod page;
 pub mod password_pool;
+pub mod path;
 pub mod qr_code;
 pub mod rate_limit;
 mod rate_limit_error;
@@ -78,12 +79,13 @@ pub use incoming::{BodyError, IncomingRequest, Rejection};
 pub use listings::{ListingCache, run_blocking};
 pub use load::{LoadLimits, LoadMetrics, LoadShedder};
 pub use metrics::{DeviceCodeStep, HashOutcome, Metrics, RegistrationOutcome, SignInOutcome, TokenOutcome};
-pub use optional_auth::{OptionalAuthCall, find_session_caller};
+pub use optional_auth::{ClientPath, OptionalAuthCall, find_session_caller};
 pub use pacing::{WorkPacer, run_in_steps};
 pub use page::{
     CsrfCheckedCall, ErrorPage, PageCall, PageErrorKind, PageRenderer, RawParametersCall, render_error_page,
 };
 pub use password_pool::{PasswordPool, PasswordPoolError, SignInPermit};
+pub use path::{NoPath, WithPath};
 pub use rate_limit_error::RateLimitError;
 pub use rejection_responder::RejectionResponder;
 pub use route::{RequirementKind, Route, RouteRequirement, Routes};

@@ -208,7 +208,7 @@ mod tests {
         first.charge(60);
         assert_eq!((first.reserve(40), first.reserve(1)), (Ok(()), Err(OverloadError)));
         drop(in_flight.pop());
-        assert!(load.admit().is_err(), "answers that nobody takes count");
+        assert!(load.admit().is_err(), "unread responses count as load");
         drop(first);
         let next = load.admit().unwrap();
         assert_eq!(next.reserve(100), Ok(()));

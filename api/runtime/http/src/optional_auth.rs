@@ -2,6 +2,7 @@
 
 use http::request::Parts;
 use raft_store_core::{AbortError, Freshness, StoreError, StoredRecord, View};
+use serde::Deserialize;
 use woad_identity::ClientId;
 use woad_identity::client::registration;
 use woad_identity::realm::Realms;
@@ -29,6 +30,13 @@ pub struct OptionalAuthCall {
     pub caller: Caller,
     /// A bearer credential in the `Authorization` header that is not an access token. Only the operation can verify it.
     pub secret: Option<String>,
+}
+
+/// The path parameter that specifies a client whose registration access token is accepted.
+#[derive(Debug, Deserialize)]
+pub struct ClientPath {
+    /// The client's ID, which may be malformed.
+    pub client: String,
 }
 
 impl<S: AsRef<Services> + Sync> RouteRequirement<S> for OptionalAuthCall {
@@ -69,7 +77,7 @@ async fn is_registration_token(
     incoming: &mut IncomingRequest,
     token: &str,
 ) -> Result<bool, Rejection> {
-    let client_id = incoming.path_parameters().await.ok().and_then(|all| ClientId::parse(all.first()?).ok());
+    let client_id = incoming.path::<ClientPath>().await.ok().and_then(|path| ClientId::parse(&path.client).ok());
     let Some(id) = client_id else { return Ok(false) };
     let realm =
         host::resolve_realm(services, &incoming.context, &incoming.parts).await.map_err(reject_unknown_realm)?;

@@ -46,6 +46,15 @@ pub trait RouteRequirement<S>: Sized + Send {
     /// The requirement's kind, for listings and tests.
     const KIND: RequirementKind;
 
+    /// The path parameters that the requirement reads itself, and that a handler's path type therefore omits.
+    const OWN_PATH_PARAMS: &'static [&'static str] = &[];
+
+    /// Returns whether a path template has the parameters that the handler receives: see [`crate::path`].
+    #[must_use]
+    fn accepts_template(_template: &str) -> bool {
+        true
+    }
+
     /// Admits a request, or responds to it in place of the handler.
     ///
     /// # Errors
@@ -67,6 +76,10 @@ pub struct Route<S> {
 
 impl<S: Clone + Send + Sync + 'static> Route<S> {
     /// Creates a route for any method.
+    ///
+    /// # Panics
+    /// In debug builds, when the template does not match the handler's path type. Any test that builds a protocol's
+    /// routes therefore checks all of them.
     pub fn new<C, F, Fut, R>(method: Method, path: &'static str, handler: F) -> Self
     where
         C: RouteRequirement<S> + 'static,
@@ -74,6 +87,7 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
         Fut: Future<Output = R> + Send + 'static,
         R: IntoResponse,
     {
+        debug_assert!(C::accepts_template(path), "{method} {path} does not match the handler's path type");
         let handler: BoxedHandler<S> = Arc::new(move |state: S, request| {
             let handler = handler.clone();
             Box::pin(async move {

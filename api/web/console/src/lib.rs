@@ -13,6 +13,7 @@ mod home;
 mod identity_sources;
 mod own_clients;
 mod panel;
+mod path;
 mod referrers;
 mod reports;
 mod requests;

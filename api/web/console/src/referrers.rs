@@ -33,7 +33,7 @@ fn format_referrers(lang: Lang, references: &[Reference]) -> String {
 /// The sentences about the referrers of objects that are to be deleted.
 pub(crate) struct DeletionNotice {
     /// The reason the objects cannot be deleted.
-    pub(crate) refusal: Option<String>,
+    pub(crate) error: Option<String>,
     /// The references that are removed with them.
     pub(crate) cascade: Option<String>,
 }
@@ -55,7 +55,7 @@ impl DeletionNotice {
         let sentence = |key, all: Vec<Reference>| {
             (!all.is_empty()).then(|| lang.with(key, "list", format_referrers(lang, &all).as_str()))
         };
-        Ok(Self { refusal: sentence("referrers-refuse", blocking), cascade: sentence("referrers-cascade", removed) })
+        Ok(Self { error: sentence("referrers-refuse", blocking), cascade: sentence("referrers-cascade", removed) })
     }
 }
 

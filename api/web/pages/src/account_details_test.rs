@@ -109,7 +109,7 @@ async fn user_sees_own_linked_identities() {
     let linked = LinkedIdentity { kind: 1, issuer, subject, ..LinkedIdentity::default() };
     fixture.run_operation(|tx| user::link_identity(tx, &vo(), ALICE, &linked, PROVENANCE, &caller));
     let page = fixture.signed_in("alice").await.get("/account").await;
-    for words in [
+    for text in [
         "/O=Example/CN=Alice <b>",
         "/O=Example/CN=Example CA",
         "Grid <i>",
@@ -117,7 +117,7 @@ async fn user_sees_own_linked_identities() {
         "https://login.example.edu",
         "alice@example.edu",
     ] {
-        assert!(page.contains_text(words), "{words}: {}", page.text);
+        assert!(page.contains_text(text), "{text}: {}", page.text);
     }
     assert!(page.contains_text(&format!("ssh-ed25519 SHA256:{}", key.key.fingerprint())));
     let other = fixture.signed_in("bob").await.get("/account").await;

@@ -80,7 +80,7 @@ async fn password_change_terminates_all_sessions() {
     let csrf = first.get("/account").await.field_value("csrf");
     let change =
         |current, new, again| vec![("csrf", csrf.as_str()), ("current", current), ("password", new), ("again", again)];
-    for (fields, status, words) in [
+    for (fields, status, text) in [
         (change("", NEW_PASSWORD, NEW_PASSWORD), 400, "Enter your current password."),
         (change(PASSWORD, "", ""), 400, "Enter a new password."),
         (change(PASSWORD, NEW_PASSWORD, "another sentence"), 400, "The two new passwords are not the same."),
@@ -90,8 +90,8 @@ async fn password_change_terminates_all_sessions() {
         (change("wrong horse battery", NEW_PASSWORD, NEW_PASSWORD), 403, "The current password is not right."),
     ] {
         let response = first.post("/account/password", &fields).await;
-        assert_eq!(response.status, status, "{words}");
-        assert!(response.contains_text(words), "{words}: {}", response.text);
+        assert_eq!(response.status, status, "{text}");
+        assert!(response.contains_text(text), "{text}: {}", response.text);
         assert!(!response.text.contains(NEW_PASSWORD) && !response.text.contains(PASSWORD), "no password comes back");
     }
     let response = first.post("/account/password", &change(PASSWORD, NEW_PASSWORD, NEW_PASSWORD)).await;
@@ -211,7 +211,7 @@ async fn access_without_remembered_consent_is_also_revoked() {
         let foreign = withdraw(stranger.get("/account").await.field_value("csrf"));
         let fields: Vec<(&str, &str)> = foreign.iter().map(|(name, value)| (*name, value.as_str())).collect();
         stranger.post("/account/approvals/remove", &fields).await;
-        assert!(fixture.is_valid_refresh_token(&token), "nobody takes back another's");
+        assert!(fixture.is_valid_refresh_token(&token), "a user cannot revoke another user's token");
         let own = withdraw(browser.get("/account").await.field_value("csrf"));
         let fields: Vec<(&str, &str)> = own.iter().map(|(name, value)| (*name, value.as_str())).collect();
         let gone = browser.post("/account/approvals/remove", &fields).await;

@@ -27,11 +27,11 @@ use crate::{language, page, time_format};
 pub(crate) const PATH: &str = "/rules";
 
 #[derive(Template)]
-#[template(path = "rules.html")]
+#[template(path = "aup.html")]
 struct AupPage {
     shell: PageLayout,
-    refusal: Option<String>,
-    shown: AupView,
+    error: Option<String>,
+    aup: AupView,
     form: Option<SignAupForm>,
     /// The sign-in URL, for an anonymous visitor who wants to sign the policy.
     sign_in: Option<String>,
@@ -45,7 +45,7 @@ struct AupView {
     /// The lines of each paragraph.
     paragraphs: Vec<Vec<String>>,
     /// A link to the policy, if it is published elsewhere.
-    there: Option<Safe<String>>,
+    link: Option<Safe<String>>,
 }
 
 /// The form for signing the policy.
@@ -56,7 +56,7 @@ pub(crate) struct SignAupForm {
     /// The text that identifies the signing user.
     pub(crate) signer: Safe<String>,
     /// The deadline for signing, or the expiry of the last signature, as text.
-    pub(crate) words: String,
+    pub(crate) text: String,
     /// The version of the policy that the form signs.
     pub(crate) version: u64,
 }
@@ -74,7 +74,7 @@ impl SignAupForm {
             csrf: String::new(),
             continuation: None,
             signer: message_with_text(lang, "rules-signer", "user", &user.user_name),
-            words: signature_status(lang, aup, user, now).words,
+            text: signature_status(lang, aup, user, now).text,
             version: aup.terms.since_ms,
         }
     }
@@ -82,26 +82,26 @@ impl SignAupForm {
 
 /// A user's status regarding the policy.
 pub(crate) struct SignatureStatus {
-    pub(crate) words: String,
+    pub(crate) text: String,
     /// Whether the user should sign soon.
     pub(crate) is_due: bool,
 }
 
 /// Describes whether and until when the user's signature is valid, or by when they have to sign.
 pub(crate) fn signature_status(lang: Lang, aup: &AcceptableUsePolicy, user: &User, now: Timestamp) -> SignatureStatus {
-    let day = |ms| time_format::format_date(lang, ms).words;
+    let day = |ms| time_format::format_date(lang, ms).text;
     let signed_ms = aup::signed_ms(user).filter(|at| aup.terms.is_current_version(*at));
     let (message, is_due) = match (aup.terms.blocked_from_ms(user), signed_ms) {
         (Some(deadline), _) if deadline <= now.0 => (lang.text("rules-due-now"), true),
         (Some(deadline), None) => {
-            (lang.with("rules-due-by", "day", time_format::format_date_time(lang, deadline).words), true)
+            (lang.with("rules-due-by", "day", time_format::format_date_time(lang, deadline).text), true)
         }
         (Some(deadline), Some(_)) => (lang.with("rules-signed-until", "day", day(deadline)), false),
         (None, Some(signed)) => (lang.with("rules-signed", "day", day(signed)), false),
         // A service account, which does not sign.
         (None, None) => (lang.text("rules-not-needed"), false),
     };
-    SignatureStatus { words: message, is_due }
+    SignatureStatus { text: message, is_due }
 }
 
 impl AupView {
@@ -110,9 +110,9 @@ impl AupView {
         let url = Some(aup.row.url.as_str()).filter(|url| !url.is_empty());
         Self {
             description: aup.row.description.clone(),
-            since: lang.with("rules-since", "day", time_format::format_date(lang, aup.terms.since_ms).words),
+            since: lang.with("rules-since", "day", time_format::format_date(lang, aup.terms.since_ms).text),
             paragraphs: aup.row.text.split("\n\n").map(paragraph).filter(|lines| !lines.is_empty()).collect(),
-            there: url.map(|url| message_with_link(lang, "rules-there", "address", url, url)),
+            link: url.map(|url| message_with_link(lang, "rules-there", "address", url, url)),
         }
     }
 }
@@ -150,14 +150,14 @@ fn build_page(
     (status, error): (StatusCode, Option<String>),
 ) -> AupPage {
     let shell = PageLayout { failed: status.is_client_error(), ..shell };
-    AupPage { refusal: error, shown: AupView::new(visit.lang, aup), form, sign_in, shell }
+    AupPage { error, aup: AupView::new(visit.lang, aup), form, sign_in, shell }
 }
 
 /// The state loaded for a request to this page.
 struct AupPageContext {
     rules: Option<AcceptableUsePolicy>,
     session: Option<LiveSession>,
-    onwards: Option<ReturnTarget>,
+    next: Option<ReturnTarget>,
     now: Timestamp,
 }
 
@@ -172,13 +172,13 @@ async fn load_context(visit: &mut PageRequest) -> Result<AupPageContext, PageErr
             Ok((!is_stale).then(|| AupPageContext {
                 rules: aup,
                 session,
-                onwards: return_target.flatten(),
+                next: return_target.flatten(),
                 now: view.now(),
             }))
         })
         .await?;
     let context = context.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
-    if let Some(return_target) = &context.onwards {
+    if let Some(return_target) = &context.next {
         visit.set_language(return_target.ui_locales());
     }
     Ok(context)
@@ -199,7 +199,7 @@ async fn respond(
     context: AupPageContext,
     status_and_error: (StatusCode, Option<String>),
 ) -> Result<Response, PageError> {
-    let AupPageContext { rules: aup, session, onwards: return_target, now } = context;
+    let AupPageContext { rules: aup, session, next: return_target, now } = context;
     let Some(aup) = aup else {
         // The policy was removed while the user was on the way here.
         return return_target
@@ -254,10 +254,10 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         let signed = aup::sign(tx, &visit.call.realm.key, session.user().key.1, Some(version), &caller)?;
         Ok(signed.map(|signed| Some(signed.map(drop))))
     });
-    let destination = context.onwards.as_ref().map_or_else(|| "/account?done=rules".to_owned(), ReturnTarget::url);
+    let destination = context.next.as_ref().map_or_else(|| "/account?done=rules".to_owned(), ReturnTarget::url);
     match signed.await? {
         // The user is no longer signed in: the page shows how to sign in.
-        None => Ok(page::see_other(&page_url(context.onwards.as_ref().map(ReturnTarget::continuation)))),
+        None => Ok(page::see_other(&page_url(context.next.as_ref().map(ReturnTarget::continuation)))),
         Some(Err(SignAupError::VersionChanged)) => {
             let error = Some(visit.lang.text("rules-changed"));
             let context = AupPageContext {

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use raft_store_core::DAY;
 use woad_identity::aup::{self, AupPatch, SignatureRenewal};
 use woad_identity::{Caller, UserId};
 
 use crate::testing::{Fixture, PASSWORD, PageExt, is_login_redirect, vo};
 
 const ALICE: UserId = UserId([1; 16]);
-const DAY: Duration = Duration::from_secs(86_400);
 
 fn set_aup(fixture: &Fixture, renewal: SignatureRenewal) {
     let text = format!("Be <b>kind</b>.\nAlways.\n\n{renewal:?}");
@@ -31,8 +31,8 @@ async fn sign_in_passes_the_aup_before_returning_to_client() {
     assert_eq!((response.status, response.location()), (303, "/login/rules"));
     assert!(is_login_redirect(&browser.get("/account").await), "she is not signed in");
     let page = browser.get("/login/rules").await;
-    for words in ["Be <b>kind</b>.", "https://example.org/aup", "You sign as", "Then you go on."] {
-        assert!(page.contains_text(words), "{words}: {}", page.text);
+    for text in ["Be <b>kind</b>.", "https://example.org/aup", "You sign as", "Then you go on."] {
+        assert!(page.contains_text(text), "{text}: {}", page.text);
     }
     let policy = page.headers["content-security-policy"].to_str().unwrap();
     assert!(!policy.contains("form-action"), "the answer leads to the application: {policy}");
@@ -83,7 +83,7 @@ async fn member_can_sign_again_before_signature_expires() {
     assert!(browser.get("/account?done=rules").await.contains_text("You have signed the rules of use."));
     let ends = || {
         let terms = fixture.memory.with_view(|view| aup::get(view, &vo())).unwrap().unwrap().terms;
-        terms.blocked_from_ms(&fixture.read_as_system(|seen| seen.user(ALICE)).unwrap().row).unwrap()
+        terms.blocked_from_ms(&fixture.read_as_system(|item| item.user(ALICE)).unwrap().row).unwrap()
     };
     let before = ends();
     fixture.advance_time(300 * DAY);

@@ -130,25 +130,25 @@ async fn user_is_redirected_to_certificate_port_and_back() {
     assert!(!fixture.browser().get("/login").await.text.contains("/login/certificate"), "the realm is not there");
     assert_eq!(fixture.browser().get("/login/certificate").await.status, 404);
 
-    let there = format!("{HOST}:8444");
-    let hosts = Some([HOST, &there].map(|host| HostName::parse(host).unwrap()).to_vec());
+    let tls_host = format!("{HOST}:8444");
+    let hosts = Some([HOST, &tls_host].map(|host| HostName::parse(host).unwrap()).to_vec());
     let patch = RealmPatch { hosts, ..RealmPatch::default() };
     fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
     let browser = fixture.browser();
     let sent = browser.get("/login/certificate").await;
-    assert_eq!(sent.location(), format!("https://{there}/login/certificate?from={HOST}"));
+    assert_eq!(sent.location(), format!("https://{tls_host}/login/certificate?from={HOST}"));
     for (from, home) in [
         (HOST, format!("https://{HOST}/home")),
-        (&there, "/home".to_owned()),
+        (&tls_host, "/home".to_owned()),
         ("evil.example", "/home".to_owned()),
         ("iam.example.org%40evil.example", "/home".to_owned()),
         ("%2F%2Fevil.example", "/home".to_owned()),
     ] {
         let path = format!("/login/certificate?from={from}");
-        let page = browser.send("GET", &path, &[("host", &there)], "").await;
+        let page = browser.send("GET", &path, &[("host", &tls_host)], "").await;
         assert_eq!(page.status, 200, "{}", page.text);
         let form = format!("csrf={}&from={from}", page.field_value("csrf"));
-        let headers = [("host", there.as_str()), ("content-type", crate::testing::FORM_CONTENT_TYPE)];
+        let headers = [("host", tls_host.as_str()), ("content-type", crate::testing::FORM_CONTENT_TYPE)];
         let response = browser.send("POST", "/login/certificate", &headers, &form).await;
         assert_eq!(response.location(), home, "{from}");
     }

@@ -34,7 +34,7 @@ struct ConsentPage {
     title: Safe<String>,
     csrf: String,
     other: SwitchUserForm,
-    shown: String,
+    scope_list: String,
     client: ClientSummary,
     audiences: Option<Safe<String>>,
     warnings: Vec<Safe<String>>,
@@ -46,7 +46,7 @@ struct ConsentPage {
 /// An option for how long the consent is remembered.
 struct RememberOption {
     value: &'static str,
-    words: String,
+    text: String,
     chosen: bool,
 }
 
@@ -74,7 +74,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     Ok(match next {
         ConsentStep::Show(template) => page::render_redirecting(StatusCode::OK, template.as_ref(), true),
         ConsentStep::Login => page::see_other(&pending.login_url()),
-        ConsentStep::SecondFactor => page::see_other(&factor::step_up_address(&pending.text)),
+        ConsentStep::SecondFactor => page::see_other(&factor::step_up_url(&pending.text)),
         ConsentStep::Aup => page::see_other(&aup::page_url(Some(&pending.text))),
         ConsentStep::Authorize => page::see_other(&pending.authorize_url()),
         ConsentStep::RedirectToClient(url) => redirect_to_client(&DefaultPageRenderer, &visit.call, &url),
@@ -115,7 +115,7 @@ fn next_step(visit: &PageRequest, read: &impl Read, pending: &PendingAuthorizati
             tracing::info!(client_id = pending.request.client_id(), %error, "authorization request rejected");
             ConsentStep::RedirectToClient(url)
         }
-        (AuthorizeDecision::ErrorPage(fault), _) => ConsentStep::ErrorPage(fault.into()),
+        (AuthorizeDecision::ErrorPage(failure), _) => ConsentStep::ErrorPage(failure.into()),
     })
 }
 
@@ -139,7 +139,7 @@ fn build_page(
         title: message_with_text(lang, "consent-allow-client", "client", client_summary::display_name(&prompt.client)),
         csrf: csrf::issue_token(read, &visit.call.realm.key, session.hash())?,
         other: SwitchUserForm::new(lang, session, pending.text.clone()),
-        shown: prompt.scopes.to_string(),
+        scope_list: prompt.scopes.to_string(),
         client,
         audiences: client_summary::render_audiences(
             read,
@@ -171,7 +171,7 @@ fn remember_options(lang: Lang, scopes: &ScopeList) -> Vec<RememberOption> {
     ];
     all.map(|(choice, key)| RememberOption {
         value: choice.name(),
-        words: lang.text(key),
+        text: lang.text(key),
         chosen: choice == preselected,
     })
     .into()
@@ -241,13 +241,13 @@ fn respond_without_code(
 ) -> Result<Response, PageError> {
     match evaluation {
         AuthorizeDecision::Login(_) => Ok(page::see_other(&pending.login_url())),
-        AuthorizeDecision::SecondFactor => Ok(page::see_other(&factor::step_up_address(&pending.text))),
+        AuthorizeDecision::SecondFactor => Ok(page::see_other(&factor::step_up_url(&pending.text))),
         AuthorizeDecision::SignAup => Ok(page::see_other(&aup::page_url(Some(&pending.text)))),
         AuthorizeDecision::RedirectError { url, error } => {
             tracing::info!(client_id = pending.request.client_id(), %error, "authorization request rejected");
             Ok(redirect_to_client(&DefaultPageRenderer, &visit.call, &url))
         }
-        AuthorizeDecision::ErrorPage(fault) => Err(visit.fail(fault.into())),
+        AuthorizeDecision::ErrorPage(failure) => Err(visit.fail(failure.into())),
         AuthorizeDecision::Consent(_) | AuthorizeDecision::Grant(_) => Err(visit.fail(PageErrorKind::Stale)),
     }
 }

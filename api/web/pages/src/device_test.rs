@@ -149,7 +149,7 @@ async fn code_errors_are_explained() {
     browser.submit_form(&verification_link(&denied), &page, &[("abort", "true")]).await;
     fixture.advance_time(Duration::from_secs(700));
     assert_eq!(browser.open_and_submit("/device", &[("user_code", " ")]).await.status, 400);
-    for (path, status, words) in [
+    for (path, status, text) in [
         (verification_link(&old), 410, "This code is too old"),
         (verification_link(&denied), 410, "answered already"),
         ("/device?user_code=AEIO-UAEI".to_owned(), 400, "This cannot be the code"),
@@ -157,7 +157,7 @@ async fn code_errors_are_explained() {
     ] {
         let page = browser.get(&path).await;
         assert_eq!(page.status, status, "{path}");
-        assert!(page.contains_text(words) && page.contains_text("Code that the device shows"), "{path}: {}", page.text);
+        assert!(page.contains_text(text) && page.contains_text("Code that the device shows"), "{path}: {}", page.text);
     }
     let german = browser.send("GET", "/device", &[("accept-language", "de")], "").await;
     assert!(german.contains_text("Gerät verbinden"));

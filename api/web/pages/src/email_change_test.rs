@@ -57,10 +57,10 @@ async fn new_email_takes_effect_after_confirmation_on_the_link_page() {
     let done = phone.submit_form(&link, &page, &[]).await;
     assert!(phone.get(done.location()).await.contains_text("Your e-mail address is alice@new.example now."));
     assert_eq!(stored_email(&fixture), NEW_EMAIL);
-    let told: Vec<_> = queued_emails(&fixture).into_iter().filter(|(to, _)| to == "alice@example.org").collect();
+    let notices: Vec<_> = queued_emails(&fixture).into_iter().filter(|(to, _)| to == "alice@example.org").collect();
     assert!(
-        told.len() == 1 && !told[0].1.contains(NEW_EMAIL),
-        "the old address is told, but not the new one: {told:?}"
+        notices.len() == 1 && !notices[0].1.contains(NEW_EMAIL),
+        "the old address is told, but not the new one: {notices:?}"
     );
     assert_eq!(phone.get(&link).await.status, 410, "it works once");
 }

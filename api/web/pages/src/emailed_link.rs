@@ -5,10 +5,11 @@ use woad_identity::opaque::TokenHash;
 
 use crate::error::PageError;
 use crate::page_request::PageRequest;
+use crate::path::TokenPath;
 
 /// Returns the hash of the secret in the path. Guessing is throttled, as with passwords.
-pub(crate) fn token_hash(visit: &PageRequest) -> Result<TokenHash, PageError> {
-    let text = visit.call.path.first().map(String::as_str).unwrap_or_default();
+pub(crate) fn token_hash(visit: &PageRequest, path: &TokenPath) -> Result<TokenHash, PageError> {
+    let text = path.token.as_str();
     visit.services.check_throttle(&visit.call.context, "link", text).map_err(|throttled| {
         let page = visit.error_page(PageErrorKind::Throttled);
         throttled.retry_after().map_or(page.clone(), |seconds| page.with_retry_after(seconds))

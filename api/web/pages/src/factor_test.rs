@@ -1,4 +1,4 @@
-//! Browser-level tests of second factors. A test's name begins with the ID of its case in `docs/second-factors.md`.
+//! Browser-level tests of second factors. A test's name begins with the ID of its case in `docs/administer/mfa.md`.
 
 use std::time::Duration;
 

@@ -28,11 +28,11 @@ use crate::{language, layout, page, support};
 const LOGIN: &str = "username";
 
 #[derive(Template)]
-#[template(path = "forgotten.html")]
+#[template(path = "forgot_password.html")]
 struct ForgotPasswordPage {
     shell: PageLayout,
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
     csrf: String,
     login: FormInput,
 }
@@ -53,8 +53,8 @@ async fn render(
     let binding = visit.bind_csrf().await?;
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let template = ForgotPasswordPage {
-        refusal: error,
-        faults: errors,
+        error,
+        errors,
         csrf: binding.proof,
         login: FormInput {
             value: username.to_owned(),
@@ -89,8 +89,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         support::contact_message(lang, &realm.row, &organisation, "forgotten-none", "forgotten-none-general");
     let message = PageMessage {
         title: lang.text("forgotten-sent-title"),
-        words: vec![plain(&lang.text("forgotten-sent")), no_email_hint],
-        onwards: None,
+        text: vec![plain(&lang.text("forgotten-sent")), no_email_hint],
+        next: None,
     };
     message::render(&visit, StatusCode::OK, message).await
 }

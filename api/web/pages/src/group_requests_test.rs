@@ -50,9 +50,9 @@ async fn member_requests_to_join_and_manager_approves() {
     assert_eq!(unknown.status, 400);
     assert!(unknown.contains_text("There is no group of this name.") && unknown.contains_text("atlas/<b>production"));
     assert!(request_join("atlas", " ").await.contains_text("Please fill this in."));
-    let asked = request_join(" /Atlas/ ", "<i>I run\nthe shifts</i>").await;
-    assert_eq!((asked.status, asked.location()), (303, "/account/groups?done=asked"));
-    assert!(alice.get(asked.location()).await.contains_text("Somebody has to decide."));
+    let response = request_join(" /Atlas/ ", "<i>I run\nthe shifts</i>").await;
+    assert_eq!((response.status, response.location()), (303, "/account/groups?done=asked"));
+    assert!(alice.get(response.location()).await.contains_text("Somebody has to decide."));
     assert!(request_join("atlas", "again").await.contains_text("You have asked to join this group already."));
 
     assert!(checkbox_names(&alice).await.is_empty(), "she decides on nothing");
@@ -96,8 +96,8 @@ async fn administrator_requests_membership_like_any_user() {
     let (alice, ada, bob) =
         (fixture.signed_in("alice").await, fixture.signed_in("ada").await, fixture.signed_in("bob").await);
     for browser in [&alice, &ada] {
-        let asked = browser.open_and_submit("/account/groups", &[("group", "atlas"), ("notes", "Shifts")]).await;
-        assert_eq!(asked.location(), "/account/groups?done=asked", "{}", asked.text);
+        let response = browser.open_and_submit("/account/groups", &[("group", "atlas"), ("notes", "Shifts")]).await;
+        assert_eq!(response.location(), "/account/groups?done=asked", "{}", response.text);
     }
     for browser in [&alice, &ada] {
         let page = browser.get("/account/groups").await;
@@ -116,15 +116,15 @@ async fn administrator_requests_membership_like_any_user() {
 async fn manager_extends_expiring_memberships() {
     let fixture = fixture_with_groups();
     let (alice, soon) = (UserId([1; 16]), woad_test_realm::NOW_MS + 20 * 86_400_000);
-    let span = Some(group::MembershipPeriod { ends_ms: soon, ..group::MembershipPeriod::PERMANENT });
+    let period = Some(group::MembershipPeriod { ends_ms: soon, ..group::MembershipPeriod::PERMANENT });
     let provenance = woad_identity::user::Provenance::Administrator;
-    fixture.run_operation(|tx| group::add_member(tx, &vo(), alice, ATLAS, span, provenance, &Caller::system()));
+    fixture.run_operation(|tx| group::add_member(tx, &vo(), alice, ATLAS, period, provenance, &Caller::system()));
     let page = format!("{PAGE}/{ATLAS}");
     assert_eq!(fixture.signed_in("alice").await.get(&page).await.status, 403);
     let bob = fixture.signed_in("bob").await;
-    let shown = bob.get(&page).await;
-    assert!(shown.contains_text("1 membership in this group ends within two months."), "{}", shown.text);
-    let (csrf, user) = (shown.field_value("csrf"), format!("person-{alice}"));
+    let fetched = bob.get(&page).await;
+    assert!(fetched.contains_text("1 membership in this group ends within two months."), "{}", fetched.text);
+    let (csrf, user) = (fetched.field_value("csrf"), format!("person-{alice}"));
     let send = async |fields: &[(&str, &str)]| bob.post(&page, &[&[("csrf", csrf.as_str())], fields].concat()).await;
     assert!(send(&[("ends", "2030-01-01")]).await.contains_text("You have chosen nobody"));
     assert!(send(&[(&user, "true"), ("ends", "2020-01-01")]).await.contains_text("Choose a day that is later"));
@@ -140,7 +140,7 @@ async fn manager_extends_expiring_memberships() {
 #[tokio::test]
 async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
     let fixture = fixture_with_groups();
-    let span = Some(group::MembershipPeriod {
+    let period = Some(group::MembershipPeriod {
         ends_ms: woad_test_realm::NOW_MS + 86_400_000,
         ..group::MembershipPeriod::PERMANENT
     });
@@ -148,15 +148,15 @@ async fn whole_page_of_expiring_members_can_be_extended_and_the_rest_follow() {
     for number in 100..170 {
         let id = UserId([number; 16]);
         woad_test_realm::TestRealm::insert_user(&fixture, id, &format!("guest{number}"), "Guest", None);
-        fixture.run_operation(|tx| group::add_member(tx, &vo(), id, ATLAS, span, provenance, &Caller::system()));
+        fixture.run_operation(|tx| group::add_member(tx, &vo(), id, ATLAS, period, provenance, &Caller::system()));
     }
     let (bob, page) = (fixture.signed_in("bob").await, format!("{PAGE}/{ATLAS}"));
-    let shown = bob.get(&page).await;
-    assert!(shown.contains_text("70 memberships") && shown.contains_text("There are more."), "{}", shown.text);
-    assert_eq!(woad_test_realm::controls::find_ambiguous_names(&shown.text), [""; 0], "all have one name");
+    let fetched = bob.get(&page).await;
+    assert!(fetched.contains_text("70 memberships") && fetched.contains_text("There are more."), "{}", fetched.text);
+    assert_eq!(woad_test_realm::controls::find_ambiguous_names(&fetched.text), [""; 0], "all have one name");
     let boxes =
-        (100..170).map(|number| format!("person-{}", UserId([number; 16]))).filter(|name| shown.contains_text(name));
-    let (boxes, csrf): (Vec<String>, _) = (boxes.collect(), shown.field_value("csrf"));
+        (100..170).map(|number| format!("person-{}", UserId([number; 16]))).filter(|name| fetched.contains_text(name));
+    let (boxes, csrf): (Vec<String>, _) = (boxes.collect(), fetched.field_value("csrf"));
     let mut fields = vec![("csrf", csrf.as_str()), ("ends", "2030-01-01")];
     fields.extend(boxes.iter().map(|name| (name.as_str(), "true")));
     assert_eq!(bob.post(&page, &fields).await.status, 303);

@@ -96,7 +96,7 @@ async fn member_with_another_email_joins_after_inviter_approval() {
     let login = page
         .elements()
         .into_iter()
-        .find_map(|one| one.get("href").filter(|to| to.contains("continue")).map(str::to_owned));
+        .find_map(|item| item.get("href").filter(|to| to.contains("continue")).map(str::to_owned));
     assert_eq!(stranger.sign_in(&login.unwrap(), "bob", PASSWORD).await.location(), path, "back to the invitation");
     let page = stranger.get(&path).await;
     assert!(page.contains_text("is asked first"));
@@ -122,9 +122,9 @@ async fn invitations_can_be_resent_and_revoked() {
     let (csrf, id) = (page.field_value("csrf"), page.field_value("invitation"));
     fixture.advance_time(Duration::from_secs(1));
     for (act, response) in [("again", "again"), ("withdraw", "withdrawn"), ("withdraw", "")] {
-        let answer = alice.post("/requests/invitations", &[("csrf", &csrf), ("act", act), ("invitation", &id)]).await;
-        let there = format!("/requests/invitations?done={response}");
-        assert_eq!(answer.location(), if response.is_empty() { "" } else { &there }, "{act}");
+        let reply = alice.post("/requests/invitations", &[("csrf", &csrf), ("act", act), ("invitation", &id)]).await;
+        let url = format!("/requests/invitations?done={response}");
+        assert_eq!(reply.location(), if response.is_empty() { "" } else { &url }, "{act}");
         assert_eq!(fixture.browser().get(&first).await.status, 410);
     }
     let bob = fixture.signed_in("bob").await.get("/requests/invitations").await;

@@ -172,7 +172,7 @@ async fn login_hint_is_prefilled_and_client_name_is_shown() {
     assert!(page.text.contains("weiter zu <bdi dir=\"auto\">The &#60;rp&#62;</bdi>"), "{}", page.text);
     assert!(page.text.contains("<html lang=\"de\""));
     let policy = page.headers["content-security-policy"].to_str().unwrap();
-    assert!(!policy.contains("form-action"), "the application may send its people anywhere: {policy}");
+    assert!(!policy.contains("form-action"), "the client may redirect its users anywhere: {policy}");
 }
 
 #[tokio::test]

@@ -29,9 +29,9 @@ const AGAIN: &str = "again";
 struct NewPasswordPage {
     shell: PageLayout,
     title: String,
-    words: Safe<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    text: Safe<String>,
+    error: Option<String>,
+    errors: FormErrors,
     csrf: String,
     user_name: String,
     hint: String,
@@ -41,7 +41,7 @@ struct NewPasswordPage {
 pub(crate) struct PasswordPrompt<'a> {
     pub(crate) title: &'a str,
     /// The text that says for which account the password is, and why it is needed.
-    pub(crate) words: Safe<String>,
+    pub(crate) text: Safe<String>,
     pub(crate) user_name: &'a str,
     /// Whether the response to the form may redirect to a client.
     pub(crate) redirects_to_client: bool,
@@ -64,9 +64,9 @@ pub(crate) async fn render(
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let template = NewPasswordPage {
         title: visit.lang.text(prompt.title),
-        words: prompt.words,
-        refusal: error,
-        faults: errors,
+        text: prompt.text,
+        error,
+        errors,
         csrf: binding.proof,
         user_name: prompt.user_name.to_owned(),
         hint: hint(visit.lang, &visit.call.realm.row),

@@ -5,8 +5,8 @@
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::Freshness;
-use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Services, WithPath};
 use woad_identity::link::{self, LinkKind, LiveLink};
 use woad_identity::opaque::TokenHash;
 use woad_identity::password;
@@ -16,6 +16,7 @@ use crate::form_errors::FormErrors;
 use crate::html::message_with_two_texts;
 use crate::new_password::PasswordPrompt;
 use crate::page_request::PageRequest;
+use crate::path::TokenPath;
 use crate::{emailed_link, language, layout, login, new_password, page};
 
 async fn render(
@@ -30,7 +31,7 @@ async fn render(
             LinkKind::FirstAdministrator => "link-title-administrator",
             LinkKind::SetPassword | LinkKind::NewAccount | LinkKind::ForgottenPassword => "link-title-password",
         },
-        words: message_with_two_texts(visit.lang, "link-words", ("user", user_name), ("organisation", &organisation)),
+        text: message_with_two_texts(visit.lang, "link-words", ("user", user_name), ("organisation", &organisation)),
         user_name,
         redirects_to_client: false,
         sign_in: None,
@@ -39,26 +40,32 @@ async fn render(
 }
 
 /// Loads the link in the path, if it is still valid.
-async fn load_link(visit: &PageRequest) -> Result<(TokenHash, LiveLink), PageError> {
-    let hash = emailed_link::token_hash(visit)?;
+async fn load_link(visit: &PageRequest, path: &TokenPath) -> Result<(TokenHash, LiveLink), PageError> {
+    let hash = emailed_link::token_hash(visit, path)?;
     let lookup = visit.view(Freshness::Linearizable, |view| link::validate(view, &visit.call.realm.key, &hash)).await?;
     lookup.map(|link| (hash, link)).map_err(|_| visit.fail(PageErrorKind::InvalidLink))
 }
 
 /// Handles `GET /link/{token}`.
-pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, TokenPath>,
+) -> Result<Response, PageError> {
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
     let visit = PageRequest::new(services, call);
-    let (_, link) = load_link(&visit).await?;
+    let (_, link) = load_link(&visit, &path).await?;
     render(&visit, &link, (StatusCode::OK, None), FormErrors::empty()).await
 }
 
 /// Handles `POST /link/{token}`. The link is consumed only when the password is set.
-pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, TokenPath>,
+) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
-    let (hash, link) = load_link(&visit).await?;
+    let (hash, link) = load_link(&visit, &path).await?;
     if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
         let error = Some(visit.lang.text("shell-expired"));
         return render(&visit, &link, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;

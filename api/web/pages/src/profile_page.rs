@@ -23,9 +23,9 @@ use crate::page_request::{CsrfBinding, PageRequest};
 struct ProfileFormPage {
     shell: PageLayout,
     title: String,
-    words: Safe<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    text: Safe<String>,
+    error: Option<String>,
+    errors: FormErrors,
     csrf: String,
     /// The ID of the user who fills it in, if they are signed in.
     by: Option<String>,
@@ -39,7 +39,7 @@ pub(crate) struct ProfilePageContent {
     pub(crate) title: &'static str,
     pub(crate) submit: &'static str,
     /// The introductory text.
-    pub(crate) words: Safe<String>,
+    pub(crate) text: Safe<String>,
     pub(crate) inputs: Vec<FormInput>,
 }
 
@@ -48,9 +48,9 @@ impl ProfilePageContent {
         ProfileFormPage {
             title: lang.text(self.title),
             submit: lang.text(self.submit),
-            words: self.words,
-            refusal: None,
-            faults: FormErrors::empty(),
+            text: self.text,
+            error: None,
+            errors: FormErrors::empty(),
             csrf,
             by: None,
             inputs: self.inputs,
@@ -70,8 +70,7 @@ pub(crate) async fn render(
 ) -> Result<Response, PageError> {
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let shell = PageLayout { failed: status.is_client_error(), ..shell };
-    let template =
-        ProfileFormPage { refusal: error, faults: errors, ..page.into_page(visit.lang, shell, binding.proof) };
+    let template = ProfileFormPage { error, errors, ..page.into_page(visit.lang, shell, binding.proof) };
     let mut response = page::render_redirecting(status, &template, redirects_to_client);
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
@@ -90,7 +89,6 @@ pub(crate) async fn render_for_account(
     let shell = PageLayout { failed: status.is_client_error(), ..shell };
     let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
     let user_id = Some(visitor.user_id().to_string());
-    let template =
-        ProfileFormPage { refusal: error, faults: errors, by: user_id, ..page.into_page(visitor.lang(), shell, csrf) };
+    let template = ProfileFormPage { error, errors, by: user_id, ..page.into_page(visitor.lang(), shell, csrf) };
     Ok(page::render_console(status, &template))
 }

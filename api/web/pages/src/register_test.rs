@@ -103,7 +103,7 @@ async fn opening_emailed_link_changes_nothing_and_another_browser_can_confirm_a_
 /// Returns the names of the checkboxes that select registration requests.
 pub(crate) fn checkbox_names(page: &TestResponse) -> Vec<String> {
     let boxes = page.elements().into_iter().filter(|element| element.get("type") == Some("checkbox"));
-    boxes.filter_map(|one| one.get("name").map(str::to_owned)).filter(|name| name.starts_with("request-")).collect()
+    boxes.filter_map(|item| item.get("name").map(str::to_owned)).filter(|name| name.starts_with("request-")).collect()
 }
 
 #[tokio::test]
@@ -115,9 +115,9 @@ async fn in_open_realm_emailed_link_leads_to_password_page() {
     let done = browser.open_and_submit(&path, &[]).await;
     let page = browser.get(done.location()).await;
     assert!(page.contains_text("Now choose your password."), "{}", page.text);
-    let there = path.replace("/register/confirm/", "/link/");
-    assert!(page.text.contains(&format!("href=\"{there}\"")));
-    assert_eq!(browser.open_and_submit(&there, &[("password", PASSWORD), ("again", PASSWORD)]).await.status, 303);
+    let link_path = path.replace("/register/confirm/", "/link/");
+    assert!(page.text.contains(&format!("href=\"{link_path}\"")));
+    assert_eq!(browser.open_and_submit(&link_path, &[("password", PASSWORD), ("again", PASSWORD)]).await.status, 303);
 }
 
 #[tokio::test]
@@ -165,7 +165,7 @@ async fn errors_appear_beside_their_fields_and_other_values_are_kept() {
     let browser = fixture.browser();
     let form = browser.get("/register").await;
     assert!(form.contains_text("Institute") && form.contains_text("orcid") && !form.text.contains("id=\"notes\""));
-    for (fields, at, words) in [
+    for (fields, at, text) in [
         (&[("email", "")][..], "email", "Please fill in “E-mail address”."),
         (&[("email", "mira"), ("affiliation", "MPI")], "email", "This is not an e-mail address."),
         (&[("affiliation", "  ")], "affiliation", "Please fill in “Institute”."),
@@ -176,7 +176,7 @@ async fn errors_appear_beside_their_fields_and_other_values_are_kept() {
         let response = fill_slowly(&fixture, &browser, "/register", &all).await;
         assert_eq!((response.status, response.field_value("family_name")), (400, "Vogt".to_owned()), "{fields:?}");
         let wrong = response.elements().into_iter().find(|element| element.get("aria-invalid").is_some()).unwrap();
-        assert!(wrong.get("id") == Some(at) && response.contains_text(words), "{fields:?}: {}", response.text);
+        assert!(wrong.get("id") == Some(at) && response.contains_text(text), "{fields:?}: {}", response.text);
     }
     assert!(queued_emails(&fixture).is_empty());
 }
@@ -203,8 +203,8 @@ async fn member_who_registers_again_keeps_one_account() {
     let page = alice.get("/requests").await;
     let element = format!("/requests/{}", checkbox_names(&page)[0].trim_start_matches("request-"));
     let bob = UserId([2; 16]).to_string();
-    let asked = alice.post(&element, &[("csrf", &page.field_value("csrf")), ("act", "ask"), ("member", &bob)]).await;
-    assert!(alice.get(asked.location()).await.contains_text("The question is on its way."), "{}", asked.text);
+    let response = alice.post(&element, &[("csrf", &page.field_value("csrf")), ("act", "ask"), ("member", &bob)]).await;
+    assert!(alice.get(response.location()).await.contains_text("The question is on its way."), "{}", response.text);
 
     let path = latest_emailed_link(&fixture);
     let question = browser.get(&path).await;
@@ -222,7 +222,7 @@ async fn member_who_registers_again_keeps_one_account() {
     let page = browser.get(&path).await;
     let merged = browser.post(&path, &[("csrf", &page.field_value("csrf")), ("mine", "true")]).await;
     assert_eq!(merged.location(), "/account?done=merged", "{}", merged.text);
-    let bob = fixture.read_as_system(|seen| seen.user(UserId([2; 16]))).unwrap().row;
+    let bob = fixture.read_as_system(|item| item.user(UserId([2; 16]))).unwrap().row;
     assert_eq!(bob.emails.last().unwrap().value, "bl@lab.example");
     assert!(fixture.read_as_system(|seen| seen.user_by_name("blund")).is_none());
 }

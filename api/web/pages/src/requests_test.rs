@@ -51,7 +51,7 @@ async fn bulk_decision_reports_each_outcome_and_decides_nothing_twice() {
         assert_eq!(page.text.matches("has an account.").count(), 4);
         seen.push(queued_emails(&fixture).len());
     }
-    assert_eq!(seen[0], seen[1], "nobody gets a second mail");
+    assert_eq!(seen[0], seen[1], "no second email is sent");
     assert!(alice.get("/requests").await.contains_text("Nobody waits for your decision."));
 }
 
@@ -116,9 +116,10 @@ async fn anonymous_visitor_returns_after_sign_in_and_members_see_no_requests() {
         browser.jar.borrow_mut().clear();
     }
     let alice = fixture.signed_in("alice").await;
-    let one = format!("/requests/{}", checkbox_names(&alice.get("/requests").await)[0].trim_start_matches("request-"));
-    assert!(alice.get(&one).await.contains_text("Ann@lab.example"));
-    assert_eq!(fixture.signed_in("bob").await.get(&one).await.status, 404);
+    let item_path =
+        format!("/requests/{}", checkbox_names(&alice.get("/requests").await)[0].trim_start_matches("request-"));
+    assert!(alice.get(&item_path).await.contains_text("Ann@lab.example"));
+    assert_eq!(fixture.signed_in("bob").await.get(&item_path).await.status, 404);
 }
 
 #[tokio::test]
@@ -136,14 +137,14 @@ async fn undelivered_email_is_shown_and_can_be_resent_to_corrected_address() {
     let alice = fixture.signed_in("alice").await;
     let page = alice.get("/requests").await;
     assert!(page.contains_text("The mail did not arrive: 550 no such mailbox"), "{}", page.text);
-    let one = format!("/requests/{}", checkbox_names(&page)[0].trim_start_matches("request-"));
-    let page = alice.get(&one).await;
+    let item_path = format!("/requests/{}", checkbox_names(&page)[0].trim_start_matches("request-"));
+    let page = alice.get(&item_path).await;
     let (csrf, before) = (page.field_value("csrf"), page.field_value("before"));
     let again = |email| [("csrf", csrf.clone()), ("act", "again".into()), ("before", before.clone()), ("email", email)];
     for (email, status) in [("ann", 400), ("ann.lund@lab.example", 303)] {
         let fields = again(email.to_owned());
         let fields: Vec<(&str, &str)> = fields.iter().map(|(name, value)| (*name, value.as_str())).collect();
-        assert_eq!(alice.post(&one, &fields).await.status, status, "{email}");
+        assert_eq!(alice.post(&item_path, &fields).await.status, status, "{email}");
     }
     assert_eq!(queued_emails(&fixture).last().unwrap().0, "ann.lund@lab.example");
     assert_eq!(fixture.browser().get(&first).await.status, 410, "the old link is dead");

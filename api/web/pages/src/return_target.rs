@@ -152,7 +152,7 @@ impl ReturnTarget {
     pub(crate) fn url(&self) -> String {
         match self {
             Self::Authorization(pending) => pending.authorize_url(),
-            Self::Device { typed: user_code, .. } => device::address(user_code),
+            Self::Device { typed: user_code, .. } => device::page_url(user_code),
             Self::Page { address, .. } => address.clone(),
         }
     }

@@ -56,9 +56,9 @@ async fn private_key_is_rejected_and_never_echoed() {
     let rejected = add_key(&alice, private).await;
     assert!(rejected.status == 400 && rejected.contains_text("This is your private key"), "{}", rejected.text);
     assert!(!rejected.text.contains("b3BlbnNzaC1rZXk"));
-    for (key, words) in [("", "This is no public key."), ("ssh-dss AAAA", "Keys of this kind are not safe any more.")] {
+    for (key, text) in [("", "This is no public key."), ("ssh-dss AAAA", "Keys of this kind are not safe any more.")] {
         let rejected = add_key(&alice, key).await;
-        assert!(rejected.status == 400 && rejected.contains_text(words), "{key}: {}", rejected.text);
+        assert!(rejected.status == 400 && rejected.contains_text(text), "{key}: {}", rejected.text);
     }
     assert!(stored_keys(&fixture).is_empty());
 }

@@ -6,7 +6,7 @@ use woad_identity::session::LiveSession;
 use crate::html::message_with_text;
 use crate::i18n::Lang;
 
-/// The data for `templates/who.html` and `templates/somebody_else.html`.
+/// The data for `templates/current_user.html` and `templates/switch_user_form.html`.
 pub(crate) struct SwitchUserForm {
     pub(crate) signed_in: Safe<String>,
     /// The continuation to resume once another user has signed in.

@@ -1,4 +1,4 @@
-// Lists follow while somebody types in their search. Without this script the same form is sent by its button.
+// Updates a list as the user types in its search field. Without this script, the form's button submits the search.
 'use strict';
 
 const PAUSE = 250;
@@ -13,13 +13,13 @@ for (const form of document.querySelectorAll('form[data-live]')) {
     if (address.href === asked) return;
     asked = address.href;
     const answer = await fetch(address, { headers: { accept: 'text/html' } }).catch(() => null);
-    // Whoever typed on meanwhile gets the answer to that.
+    // Discard this response if the user has typed more in the meantime.
     if (!answer || !answer.ok || answer.redirected || asked !== address.href) return;
     const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
     const [now, next] = [document, page].map((from) => from.getElementById(form.dataset.live));
     if (asked !== address.href || !now || !next) return;
     now.replaceChildren(...next.childNodes);
-    // This line stays in the page and gets new words: only then do screen readers tell them.
+    // Keep this element and replace its text; otherwise screen readers do not announce it.
     const [said, says] = [document, page].map((from) => from.getElementById(`${form.dataset.live}-status`));
     if (said && says) said.textContent = says.textContent;
     history.replaceState(null, '', address);
@@ -31,7 +31,7 @@ for (const form of document.querySelectorAll('form[data-live]')) {
   });
 }
 
-// Copies what an element says. Without this script the buttons are not there, and one click marks the whole text.
+// Copies an element's text. Without this script, the buttons are hidden and one click selects the whole text.
 for (const button of navigator.clipboard ? document.querySelectorAll('button[data-copy]') : []) {
   button.hidden = false;
   button.addEventListener('click', async () => {
@@ -41,7 +41,7 @@ for (const button of navigator.clipboard ? document.querySelectorAll('button[dat
   });
 }
 
-// INDIGO IAM's dashboard named its pages behind the "#", which no server sees.
+// INDIGO IAM's dashboard identified its pages by the URL fragment, which the server never sees.
 const before = [
   [/^#!\/user\/([\w-]+)$/, '/people/$1'],
   [/^#!\/users$/, '/people'],

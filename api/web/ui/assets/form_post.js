@@ -1,4 +1,4 @@
-// Sends the answer on to the application, which otherwise the person does by the button.
+// Posts the response to the client. Without this script, the user presses the button.
 "use strict";
 
 document.getElementById("answer").submit();

@@ -1,4 +1,4 @@
-// Lets the browser make or use a passkey when a form with `data-passkey` is sent, and puts its answer into the form.
+// Creates or uses a passkey when a form with `data-passkey` is submitted, and adds the browser's response to the form.
 "use strict";
 
 const bytes = (text) => Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
@@ -7,7 +7,7 @@ const text = (buffer) =>
 const listed = (all) => all.map((id) => ({ type: "public-key", id: bytes(id) }));
 
 async function create(form, options) {
-  // Security keys have few places for passkeys that sign in alone: as a second factor, one takes none of them.
+  // Security keys have few slots for discoverable credentials; a passkey used as a second factor does not take one.
   const need = form.elements.alone.checked ? "required" : "discouraged";
   const { response } = await navigator.credentials.create({
     publicKey: {

@@ -24,7 +24,7 @@ pub struct AccessSummary {
 /// One permission that a client gets.
 pub struct PermissionLine {
     /// The sentence that describes the permission.
-    pub words: Safe<String>,
+    pub text: Safe<String>,
     /// Whether the permission lets the client change or start something.
     pub acts: bool,
 }
@@ -158,10 +158,10 @@ impl ScopeGroup<'_> {
                 let verbs = escape_text(&lang.format_list(&verbs.collect::<Vec<_>>()));
                 message_with_html(lang, message, &[("verbs", verbs), ("path", scopes::render_path(lang, path))])
             }
-            (scopes, _) => scopes::describe(lang, custom, scopes.first().copied().unwrap_or_default()).words,
+            (scopes, _) => scopes::describe(lang, custom, scopes.first().copied().unwrap_or_default()).text,
         };
         PermissionLine {
-            words: message_with_html(lang, "can", &[("what", action.0)]),
+            text: message_with_html(lang, "can", &[("what", action.0)]),
             acts: self.scopes.iter().any(|scope| !scopes::is_read_only(scope)),
         }
     }
@@ -175,7 +175,7 @@ mod tests {
         let summary =
             AccessSummary::new(lang, &CustomScopeDescriptions::default(), &ScopeList::parse(scopes).unwrap(), profile);
         let scope_groups =
-            summary.rights.into_iter().map(|group| if group.acts { group.words.0 + "!" } else { group.words.0 });
+            summary.rights.into_iter().map(|group| if group.acts { group.text.0 + "!" } else { group.text.0 });
         summary.learns.into_iter().chain(scope_groups).collect()
     }
 
@@ -242,6 +242,6 @@ mod tests {
         let custom = CustomScopeDescriptions(vec![("profile".into(), false, "know your badge".into())]);
         let summary = AccessSummary::new(Lang::En, &custom, &ScopeList::parse("profile").unwrap(), JwtProfile::Wlcg);
         assert!(summary.learns.is_empty());
-        assert_eq!(summary.rights[0].words.0, "It can <bdi dir=\"auto\">know your badge</bdi>.");
+        assert_eq!(summary.rights[0].text.0, "It can <bdi dir=\"auto\">know your badge</bdi>.");
     }
 }

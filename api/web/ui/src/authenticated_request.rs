@@ -127,12 +127,6 @@ impl AuthenticatedRequest {
         woad_identity::text::trim(self.page.call.query.get(name).unwrap_or_default())
     }
 
-    /// Returns the path parameter at this index, or an empty string if there is none.
-    #[must_use]
-    pub fn path_param(&self, index: usize) -> &str {
-        self.page.call.path.get(index).map(String::as_str).unwrap_or_default()
-    }
-
     /// Reads from a linearizable view.
     ///
     /// # Errors

@@ -31,7 +31,7 @@ pub struct ClientInfoLink {
     /// The link's URL.
     pub href: String,
     /// The link's text.
-    pub words: String,
+    pub text: String,
 }
 
 impl ClientSummary {
@@ -103,5 +103,5 @@ fn list_links(lang: Lang, client: &Client) -> Vec<ClientInfoLink> {
     ];
     let is_web_url = |href: &str| Url::parse(href).is_ok_and(|url| matches!(url.scheme(), "https" | "http"));
     let links = all.into_iter().filter(|(_, href)| is_web_url(href));
-    links.map(|(key, href)| ClientInfoLink { href: href.clone(), words: lang.text(key) }).collect()
+    links.map(|(key, href)| ClientInfoLink { href: href.clone(), text: lang.text(key) }).collect()
 }

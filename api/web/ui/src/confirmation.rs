@@ -23,11 +23,11 @@ pub struct ConfirmationPrompt {
     /// The heading, such as "Suspend 12 people?".
     pub title: String,
     /// The paragraphs that describe what will happen.
-    pub words: Vec<Safe<String>>,
+    pub text: Vec<Safe<String>>,
     /// Additional fields, such as a reason.
     pub inputs: Vec<FormInput>,
     /// The validation errors of the additional fields.
-    pub faults: FormErrors,
+    pub errors: FormErrors,
     /// The button's label. It names the action and is never "OK".
     pub submit: String,
     /// The URL that the form is submitted to.
@@ -42,7 +42,7 @@ pub struct ConfirmationPrompt {
 }
 
 #[derive(Template)]
-#[template(path = "question.html")]
+#[template(path = "confirmation.html")]
 struct ConfirmationPage {
     shell: PageLayout,
     csrf: String,
@@ -63,7 +63,7 @@ impl AuthenticatedRequest {
     ) -> Result<Response, PageError> {
         let shell = self.read(|view| self.shell(view, section)).await?;
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-        let (failed, by) = (!question.faults.is_empty(), self.user_id().to_string());
+        let (failed, by) = (!question.errors.is_empty(), self.user_id().to_string());
         let template = ConfirmationPage { shell: PageLayout { failed, ..shell }, csrf, by, question };
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }

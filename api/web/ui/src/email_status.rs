@@ -19,7 +19,7 @@ pub fn describe_problem(lang: Lang, email: &OutboxMessage) -> Option<String> {
         Ok(MessageState::Waiting) if !email.answer.is_empty() => "mail-late",
         Ok(MessageState::InDoubt) => "mail-in-doubt",
         Ok(MessageState::Dropped) => return Some(lang.text("mail-dropped")),
-        Ok(MessageState::Waiting | MessageState::UnderWay | MessageState::Sent | MessageState::Replaced) | Err(_) => {
+        Ok(MessageState::Waiting | MessageState::InFlight | MessageState::Sent | MessageState::Replaced) | Err(_) => {
             return None;
         }
     };

@@ -26,10 +26,10 @@ pub struct DefaultPageRenderer;
 struct ErrorMessagePage {
     shell: PageLayout,
     title: String,
-    words: String,
+    text: String,
     detail: Option<String>,
     /// The URL and label of the page's only link.
-    onwards: Option<(String, String)>,
+    next: Option<(String, String)>,
     reference: String,
 }
 
@@ -46,9 +46,9 @@ impl PageRenderer for DefaultPageRenderer {
         };
         let template = ErrorMessagePage {
             title: lang.text(&format!("{key}-title")),
-            words: error_message(lang, page),
+            text: error_message(lang, page),
             detail,
-            onwards: build_next_link(lang, page),
+            next: build_next_link(lang, page),
             reference: shorten_reference(&page.reference).to_owned(),
             shell: PageLayout::minimal(lang, page.realm.as_ref()),
         };

@@ -20,7 +20,8 @@ const MAX_LINES: usize = 20;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FlashMessage {
     /// The lines of the message.
-    pub words: Vec<String>,
+    #[serde(rename = "words")]
+    pub text: Vec<String>,
     /// Whether everything that was requested succeeded.
     pub good: bool,
     /// The form that undoes the action, if there is one.
@@ -40,13 +41,13 @@ impl FlashMessage {
     /// Creates a success message.
     #[must_use]
     pub fn success(message: impl Into<String>) -> Self {
-        Self { words: vec![message.into()], good: true, undo: None }
+        Self { text: vec![message.into()], good: true, undo: None }
     }
 
     /// Creates a failure message.
     #[must_use]
     pub fn failure(message: impl Into<String>) -> Self {
-        Self { words: vec![message.into()], good: false, undo: None }
+        Self { text: vec![message.into()], good: false, undo: None }
     }
 
     /// Adds an undo button that submits these fields.
@@ -60,10 +61,10 @@ impl FlashMessage {
     /// Encodes the message as a URL parameter that is valid only for this user.
     pub(crate) fn encode(&self, read: &impl Read, realm: &RealmId, user_id: UserId) -> Result<String, AbortError> {
         let mut truncated = self.clone();
-        let omitted = truncated.words.len().saturating_sub(MAX_LINES);
+        let omitted = truncated.text.len().saturating_sub(MAX_LINES);
         if omitted > 0 {
-            truncated.words.truncate(MAX_LINES);
-            truncated.words.push(format!("… +{omitted}"));
+            truncated.text.truncate(MAX_LINES);
+            truncated.text.push(format!("… +{omitted}"));
         }
         let payload = serde_json::to_vec(&(user_id.to_string(), truncated)).unwrap_or_default();
         continuation::sign(read, realm, ContinuationKind::ActionOutcome, &payload)

@@ -10,7 +10,7 @@ pub struct FieldError {
     /// The field's name, which is also its ID in the page.
     pub field: Cow<'static, str>,
     /// The localised message.
-    pub words: String,
+    pub text: String,
 }
 
 /// A form's validation errors, at most one per field, in field order.
@@ -35,14 +35,14 @@ impl FormErrors {
 
     /// Returns a set with a single error.
     pub fn single(field: impl Into<Cow<'static, str>>, message: String) -> Self {
-        Self(vec![FieldError { field: field.into(), words: message }])
+        Self(vec![FieldError { field: field.into(), text: message }])
     }
 
     /// Adds an error, unless the field already has one.
     pub fn push(&mut self, field: impl Into<Cow<'static, str>>, message: String) {
         let field = field.into();
         if !self.has(&field) {
-            self.0.push(FieldError { field, words: message });
+            self.0.push(FieldError { field, text: message });
         }
     }
 
@@ -72,7 +72,7 @@ impl FormErrors {
     /// Returns the error message for a field.
     #[must_use]
     pub fn message_for(&self, field: &str) -> Option<&str> {
-        self.0.iter().find(|error| error.field == field).map(|error| error.words.as_str())
+        self.0.iter().find(|error| error.field == field).map(|error| error.text.as_str())
     }
 
     /// Returns the IDs of the elements that describe a field: its hint and its error.

@@ -24,7 +24,7 @@ pub struct InputChoice {
     /// The value that the form submits.
     pub value: String,
     /// The option's label.
-    pub words: String,
+    pub text: String,
     /// An explanation of the option; empty if the label is enough.
     pub hint: String,
 }
@@ -33,7 +33,7 @@ impl InputChoice {
     /// Creates an option without a hint.
     #[must_use]
     pub fn new(value: impl Into<String>, label: impl Into<String>) -> Self {
-        Self { value: value.into(), words: label.into(), hint: String::new() }
+        Self { value: value.into(), text: label.into(), hint: String::new() }
     }
 }
 

@@ -72,8 +72,8 @@ pub fn reopen_url(call: &PageCall) -> String {
     if path.starts_with("/device/") {
         return device_page_url(call.form.get("user_code").unwrap_or_default());
     }
-    let kept = ["from", "continue"].into_iter().filter_map(|name| Some((name, call.form.get(name)?)));
-    match Serializer::new(String::new()).extend_pairs(kept).finish().as_str() {
+    let preserved = ["from", "continue"].into_iter().filter_map(|name| Some((name, call.form.get(name)?)));
+    match Serializer::new(String::new()).extend_pairs(preserved).finish().as_str() {
         "" => path.to_owned(),
         query => format!("{path}?{query}"),
     }
@@ -90,8 +90,8 @@ pub fn device_page_url(user_code: &str) -> String {
 
 fn strip_language_parameter(uri: &Uri) -> String {
     let is_other_parameter = |pair: &&str| pair.split('=').next() != Some(LANGUAGE_PARAMETER);
-    let kept: Vec<&str> = uri.query().unwrap_or_default().split('&').filter(is_other_parameter).collect();
-    match kept.join("&").as_str() {
+    let preserved: Vec<&str> = uri.query().unwrap_or_default().split('&').filter(is_other_parameter).collect();
+    match preserved.join("&").as_str() {
         "" => uri.path().to_owned(),
         query => format!("{}?{query}", uri.path()),
     }

@@ -118,7 +118,7 @@ pub struct MenuEntry {
     /// The link's target.
     pub href: &'static str,
     /// The link's text.
-    pub words: String,
+    pub text: String,
     /// Whether the current page belongs to this entry.
     pub here: bool,
 }
@@ -131,7 +131,7 @@ pub struct Menu {
     /// The CSRF token for the sign-out form.
     pub csrf: String,
     /// The user's personal pages.
-    pub own: Vec<MenuEntry>,
+    pub personal: Vec<MenuEntry>,
     /// The administration pages; empty for most users.
     pub of_all: Vec<MenuEntry>,
     /// Whether the user can search for users, groups and clients.
@@ -157,7 +157,7 @@ impl Menu {
         };
         let entry = |section: MenuSection| MenuEntry {
             href: section.href(),
-            words: lang.text(section.message_key()),
+            text: lang.text(section.message_key()),
             here: current == Some(section),
         };
         let admin: Vec<MenuSection> =
@@ -165,7 +165,7 @@ impl Menu {
         Ok(Self {
             user_name: session.user().row.user_name.clone(),
             csrf: csrf::issue_token(read, realm, session.hash())?,
-            own: MenuSection::PERSONAL.map(entry).into(),
+            personal: MenuSection::PERSONAL.map(entry).into(),
             searches: [MenuSection::Users, MenuSection::Applications].iter().any(|section| admin.contains(section)),
             of_all: admin.into_iter().map(entry).collect(),
         })

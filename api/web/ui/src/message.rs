@@ -16,9 +16,9 @@ pub struct PageMessage {
     /// The page's heading.
     pub title: String,
     /// The paragraphs of the message.
-    pub words: Vec<Safe<String>>,
+    pub text: Vec<Safe<String>>,
     /// The URL and label of the link to continue.
-    pub onwards: Option<(String, String)>,
+    pub next: Option<(String, String)>,
 }
 
 #[derive(Template)]

@@ -90,8 +90,17 @@ fn every_message_is_used_and_every_used_message_exists() {
         let of_fault = errors.iter().any(|error| key.strip_suffix("-title").unwrap_or(key) == error);
         assert!(of_fault || quoted.contains(key.as_str()), "{key} is not used");
     }
-    for called in [".text(\"", ".counted(\"", ".with(\"", ".format(\"", "around(lang, \"", "around(shell.lang, \""] {
-        for after in sources.split(called).skip(1) {
+    // Whitespace is removed so that calls that span several lines are found too.
+    let compact: String = sources.split_whitespace().collect();
+    for called in [
+        ".text(\"",
+        ".format_count(\"",
+        ".with(\"",
+        ".format(\"",
+        "message_with_text(lang,\"",
+        "message_with_text(shell.lang,\"",
+    ] {
+        for after in compact.split(called).skip(1) {
             let key = after.split('"').next().unwrap();
             assert!(known.contains_key(key), "{key} is not there");
         }

@@ -20,7 +20,7 @@ const PAGE_SIZES: [usize; 3] = [10, DEFAULT_PAGE_SIZE, 100];
 #[derive(Clone, Debug)]
 pub struct Pagination {
     /// The position as text, such as "51–100 of 2,140".
-    pub words: String,
+    pub text: String,
     /// The URL of the previous page.
     pub before: Option<String>,
     /// The URL of the next page.
@@ -57,7 +57,7 @@ impl Pagination {
         args.set("total", lang.format_number(total));
         let is_complete = range.start == 0 && range.end >= total;
         Self {
-            words: if is_complete { String::new() } else { lang.format("paging-places", &args) },
+            text: if is_complete { String::new() } else { lang.format("paging-places", &args) },
             before: (range.start > 0).then(|| url_at(range.start.saturating_sub(page_size(call)))),
             next: (range.end < total).then(|| url_at(range.end)),
             sizes: Vec::new(),
@@ -71,7 +71,7 @@ impl Pagination {
     pub fn from_cursor(call: &PageCall, next: Option<&str>) -> Self {
         let url_at = |after: &str| urls::with_parameters(call, &[("after", after)]);
         let first = call.query.has("after").then(|| urls::with_parameters(call, &[]));
-        Self { words: String::new(), before: first, next: next.map(url_at), sizes: Vec::new(), csv: None }
+        Self { text: String::new(), before: first, next: next.map(url_at), sizes: Vec::new(), csv: None }
     }
 
     /// Adds a choice of page size ([`page_size`]), if the list is long enough for it to matter.
@@ -96,7 +96,7 @@ impl Pagination {
     /// Returns whether there is nothing to show.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
-        self.words.is_empty()
+        self.text.is_empty()
             && self.before.is_none()
             && self.next.is_none()
             && self.sizes.is_empty()

@@ -17,7 +17,7 @@ pub(crate) const PRESERVED_FIELD: &str = "kept";
 pub(crate) const SUBMITTER_FIELD: &str = "by";
 
 #[derive(Template)]
-#[template(path = "kept.html")]
+#[template(path = "preserved_form.html")]
 struct PreservedFormPage {
     shell: PageLayout,
     /// The URL of the sign-in page.

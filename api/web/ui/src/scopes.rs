@@ -11,7 +11,7 @@ use crate::i18n::Lang;
 /// One line of the consent page.
 pub struct ScopeLine {
     /// The description of what the scope permits.
-    pub words: Safe<String>,
+    pub text: Safe<String>,
     /// The scope itself.
     pub scope: String,
 }
@@ -115,7 +115,7 @@ impl CustomScopeDescriptions {
 #[must_use]
 pub fn describe(lang: Lang, custom: &CustomScopeDescriptions, scope: &str) -> ScopeLine {
     if let Some(html) = custom.render(scope) {
-        return ScopeLine { words: html, scope: scope.to_owned() };
+        return ScopeLine { text: html, scope: scope.to_owned() };
     }
     let html = match find_message(scope) {
         ScopeMessage::Plain(key) => Safe(escape_text(&lang.text(key))),
@@ -123,7 +123,7 @@ pub fn describe(lang: Lang, custom: &CustomScopeDescriptions, scope: &str) -> Sc
         ScopeMessage::Name(key, name) => message_with_text(lang, key, "name", name),
         ScopeMessage::Claim(claim_key) => Safe(escape_text(&lang.with(CLAIM_MESSAGE, "thing", lang.text(claim_key)))),
     };
-    ScopeLine { words: html, scope: scope.to_owned() }
+    ScopeLine { text: html, scope: scope.to_owned() }
 }
 
 /// Renders the path of a scope as HTML.
@@ -199,7 +199,7 @@ mod tests {
     use super::*;
 
     fn describe_in_english(scope: &str) -> String {
-        describe(Lang::En, &CustomScopeDescriptions::default(), scope).words.0
+        describe(Lang::En, &CustomScopeDescriptions::default(), scope).text.0
     }
 
     #[test]
@@ -234,7 +234,7 @@ mod tests {
             ("jobs:/a/b", "<bdi dir=\"auto\">see jobs (/a/b)</bdi>"),
             ("profile", "<bdi dir=\"auto\">know your badge</bdi>"),
         ] {
-            assert_eq!(describe(Lang::En, &custom, scope).words.0, html);
+            assert_eq!(describe(Lang::En, &custom, scope).text.0, html);
         }
     }
 

@@ -14,7 +14,7 @@ pub struct FormattedTime {
     /// The machine-readable time (RFC 3339); empty if the time is out of range.
     pub datetime: String,
     /// The human-readable time.
-    pub words: String,
+    pub text: String,
 }
 
 /// Formats a cluster time in ms as a date.
@@ -38,7 +38,7 @@ fn format_timestamp(lang: Lang, key: &str, ms: u64) -> FormattedTime {
     args.set("month", lang.with("moment-month", "month", u8::from(timestamp.month())));
     args.set("day", timestamp.day());
     args.set("time", format!("{:02}:{:02}", timestamp.hour(), timestamp.minute()));
-    FormattedTime { datetime: timestamp.format(&Rfc3339).unwrap_or_default(), words: lang.format(key, &args) }
+    FormattedTime { datetime: timestamp.format(&Rfc3339).unwrap_or_default(), text: lang.format(key, &args) }
 }
 
 /// Formats a duration, rounded up to a suitable unit: "8 seconds", "3 minutes".
@@ -70,14 +70,14 @@ mod tests {
     fn times_are_formatted_in_the_readers_language() {
         let timestamp = 1_700_000_000_123;
         let expected =
-            |text: &str| FormattedTime { datetime: "2023-11-14T22:13:20Z".to_owned(), words: text.to_owned() };
+            |text: &str| FormattedTime { datetime: "2023-11-14T22:13:20Z".to_owned(), text: text.to_owned() };
         assert_eq!(format_date_time(Lang::En, timestamp), expected("14 November 2023, 22:13 UTC"));
         assert_eq!(format_date(Lang::De, timestamp), expected("14. November 2023"));
-        assert_eq!(format_date_time(Lang::De, 1_772_600_700_000).words, "4. März 2026, 05:05 Uhr (UTC)");
-        assert_eq!(format_date_time(Lang::Fr, 1_772_600_700_000).words, "4 mars 2026 à 05:05 UTC");
+        assert_eq!(format_date_time(Lang::De, 1_772_600_700_000).text, "4. März 2026, 05:05 Uhr (UTC)");
+        assert_eq!(format_date_time(Lang::Fr, 1_772_600_700_000).text, "4 mars 2026 à 05:05 UTC");
         let first = 1_772_323_200_000;
         assert_eq!(
-            (format_date(Lang::Fr, first).words.as_str(), format_date(Lang::It, first).words.as_str()),
+            (format_date(Lang::Fr, first).text.as_str(), format_date(Lang::It, first).text.as_str()),
             ("1er mars 2026", "1º marzo 2026")
         );
         assert_eq!(format_date(Lang::En, u64::MAX), FormattedTime::default());

@@ -8,10 +8,10 @@ use woad_http::page::PageCall;
 #[must_use]
 pub fn with_parameters(call: &PageCall, changed: &[(&str, &str)]) -> String {
     const TRANSIENT_PARAMETERS: [&str; 4] = ["told", "from", "after", "lang"];
-    let kept = call.query.parameters().iter().map(|(name, value)| (name.as_str(), value.as_str()));
-    let kept = kept
+    let preserved = call.query.parameters().iter().map(|(name, value)| (name.as_str(), value.as_str()));
+    let preserved = preserved
         .filter(|(name, _)| !TRANSIENT_PARAMETERS.contains(name) && !changed.iter().any(|(known, _)| known == name));
-    build(call.parts.uri.path(), &kept.chain(changed.iter().copied()).collect::<Vec<_>>())
+    build(call.parts.uri.path(), &preserved.chain(changed.iter().copied()).collect::<Vec<_>>())
 }
 
 /// Builds a URL with these parameters, omitting those with an empty value.

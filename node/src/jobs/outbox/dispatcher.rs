@@ -17,6 +17,9 @@ use super::lanes::DeliveryLanes;
 use crate::jobs::JobContext;
 use crate::jobs::fence::Egress;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::outbox::post";
+
 /// The maximum number of concurrent reads and transactions across all attempts. Hundreds of attempts can start or time
 /// out together, and must not fill the store's queue, which sign-ins share.
 const MAX_STORE_CALLS: usize = 16;
@@ -71,7 +74,7 @@ impl MessageDispatcher {
             let is_first_failure = dispatcher.lanes.lock().release(&queue, &message.key, reached);
             if let Some(why) = why.filter(|_| is_first_failure) {
                 tracing::warn!(
-                    kind = kind.name(),
+                    target: LOG_TARGET, kind = kind.name(),
                     host = queue.destination,
                     reason = why,
                     "a message destination is unreachable; its messages stay queued"
@@ -108,7 +111,7 @@ impl MessageDispatcher {
         self.stop.cancel();
         self.attempts.close();
         if timeout(limit, self.attempts.wait()).await.is_err() {
-            tracing::warn!(attempts = self.attempts.len(), "this node is stopping while messages are still being sent");
+            tracing::warn!(target: LOG_TARGET, attempts = self.attempts.len(), "this node is stopping while messages are still being sent");
         }
     }
 }

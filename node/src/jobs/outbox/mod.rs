@@ -101,7 +101,7 @@ async fn update_counts(ctx: &JobContext) -> Result<(), StoreError> {
                 realm = queue.realm,
                 priority = rejects.name(),
                 "so many emails of this realm are queued that new ones of this priority are rejected; see \
-                 woadctl mail list"
+                 woadctl email list"
             );
         }
     }
@@ -119,7 +119,7 @@ async fn resolve_interrupted(ctx: &JobContext, interrupted: &[MessageKey]) -> Re
         tracing::warn!(
             attempts = interrupted.len(),
             "messages were being sent when their node exited; webhooks are sent again, and emails are in \
-             doubt: woadctl mail list"
+             doubt: woadctl email list"
         );
     }
     Ok(())
@@ -182,8 +182,8 @@ mod tests {
         let (memory, ctx, key) = store_with_email();
         let ctx = JobContext { leadership: Leadership::new(ctx.store().clone(), || false), ..ctx };
         let _ = timeout(Duration::from_secs(3), OutboxJob::default().run_round(&ctx)).await;
-        let shown = memory.with_view(|view| outbox::load_entry(view, &key, &ctx.caller())).unwrap().unwrap();
-        assert_eq!(shown.message.row.attempts, 0);
+        let entry_view = memory.with_view(|view| outbox::load_entry(view, &key, &ctx.caller())).unwrap().unwrap();
+        assert_eq!(entry_view.message.row.attempts, 0);
     }
 
     #[tokio::test]

@@ -17,6 +17,9 @@ use super::{Job, JobContext};
 use crate::leadership::FenceError;
 use provision::ReconciliationState;
 
+/// The log target of released versions, which operators' log filters may name.
+const LOG_TARGET: &str = "woad::jobs::receivers";
+
 /// This leader's delivery state for a subscription.
 enum SubscriptionState {
     Idle(ReconciliationState),
@@ -73,7 +76,7 @@ async fn deliver(
             Ok(true) => pace.pause().await,
             Ok(false) | Err(FenceError::NotLeader) => break,
             Err(error) => {
-                tracing::warn!(%error, realm = %key.0, receiver = key.1, "failed to deliver events; will retry");
+                tracing::warn!(target: LOG_TARGET, %error, realm = %key.0, receiver = key.1, "failed to deliver events; will retry");
                 ctx.record_failure();
                 break;
             }
@@ -103,7 +106,7 @@ async fn run_turn(
         ctx.record_failure();
         // The response may identify a user, so it is shown to administrators but not logged.
         if target.cursor.failures == 0 {
-            tracing::warn!(realm = %key.0, receiver = key.1, "event delivery for a subscription is failing; woadctl receiver list shows why");
+            tracing::warn!(target: LOG_TARGET, realm = %key.0, receiver = key.1, "event delivery for a subscription is failing; woadctl subscription list shows why");
         }
     }
     if attempt.is_idle(&target) {

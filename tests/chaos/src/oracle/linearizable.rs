@@ -53,14 +53,14 @@ fn to_actions(history: &RegisterHistory) -> Vec<(usize, Action<RegisterOp>)> {
         .collect();
     // Calls sort before responses at the same instant, and unknown responses sort last.
     let mut events: Vec<(Option<Instant>, u8, usize, Action<RegisterOp>)> = Vec::new();
-    for (number, (span, operation)) in history.iter().enumerate() {
+    for (number, (interval, operation)) in history.iter().enumerate() {
         let end = match operation {
             RegisterOp::Write(_, WriteOutcome::Rejected) => continue,
             RegisterOp::Write(value, WriteOutcome::Unknown) if !read.contains(value) => continue,
             RegisterOp::Write(_, WriteOutcome::Unknown) => None,
-            RegisterOp::Write(_, WriteOutcome::Succeeded) | RegisterOp::Read(_) => Some(span.end),
+            RegisterOp::Write(_, WriteOutcome::Succeeded) | RegisterOp::Read(_) => Some(interval.end),
         };
-        events.push((Some(span.start), 0, number, Action::Call(*operation)));
+        events.push((Some(interval.start), 0, number, Action::Call(*operation)));
         events.push((end, 1, number, Action::Response(*operation)));
     }
     events.sort_by_key(|(at, kind, number, _)| (at.is_none(), *at, *kind, *number));

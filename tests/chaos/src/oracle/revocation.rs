@@ -17,7 +17,7 @@ impl TokenHistory {
     /// Returns the timing of the first acknowledged revocation.
     pub(crate) fn first_revocation(&self) -> Option<TimeInterval> {
         let acknowledged = self.revocations.iter().filter(|(_, outcome)| *outcome == WriteOutcome::Succeeded);
-        acknowledged.map(|(span, _)| *span).min_by_key(|span| span.end)
+        acknowledged.map(|(interval, _)| *interval).min_by_key(|interval| interval.end)
     }
 
     /// Returns a violation if an introspection result contradicts the revocations. `number` identifies the token in the
@@ -28,18 +28,19 @@ impl TokenHistory {
             .revocations
             .iter()
             .filter(|(_, outcome)| *outcome != WriteOutcome::Rejected)
-            .map(|(span, _)| span.start)
+            .map(|(interval, _)| interval.start)
             .min();
-        for (node, span, active) in &self.introspections {
+        for (node, interval, active) in &self.introspections {
             let node = node + 1;
-            if let (true, Some(revocation)) = (*active, revocation.filter(|revocation| span.is_after(*revocation))) {
-                let delay = span.start.duration_since(revocation.end);
+            if let (true, Some(revocation)) = (*active, revocation.filter(|revocation| interval.is_after(*revocation)))
+            {
+                let delay = interval.start.duration_since(revocation.end);
                 return Some(Violation::new(
                     "I4",
                     format!("node {node} reports token {number} as active {delay:?} after it was revoked"),
                 ));
             }
-            if !active && first_attempt.is_none_or(|first_attempt| span.end < first_attempt) {
+            if !active && first_attempt.is_none_or(|first_attempt| interval.end < first_attempt) {
                 return Some(Violation::new(
                     "I3",
                     format!("node {node} reports token {number} as inactive although it was not revoked"),
@@ -59,7 +60,7 @@ mod tests {
         revocations: &[(TimeInterval, WriteOutcome)],
         introspections: &[(TimeInterval, bool)],
     ) -> Option<&'static str> {
-        let introspections = introspections.iter().map(|(span, active)| (0, *span, *active)).collect();
+        let introspections = introspections.iter().map(|(interval, active)| (0, *interval, *active)).collect();
         let history = TokenHistory { token: String::new(), revocations: revocations.to_vec(), introspections };
         history.check(0).map(|violation| violation.invariant)
     }

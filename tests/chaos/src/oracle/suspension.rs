@@ -17,9 +17,9 @@ impl Suspension {
     /// Returns a violation if an attempt that began after the acknowledged suspension succeeded.
     pub(crate) fn check(&self) -> Option<Violation> {
         let (suspension, _) = self.request.filter(|(_, outcome)| *outcome == WriteOutcome::Succeeded)?;
-        self.attempts.iter().find(|(_, _, span, was_accepted)| *was_accepted && span.is_after(suspension)).map(
-            |(node, credential, span, _)| {
-                let delay = span.start.duration_since(suspension.end);
+        self.attempts.iter().find(|(_, _, interval, was_accepted)| *was_accepted && interval.is_after(suspension)).map(
+            |(node, credential, interval, _)| {
+                let delay = interval.start.duration_since(suspension.end);
                 Violation::new(
                     "I5",
                     format!(

@@ -13,7 +13,7 @@ pub(crate) type CreationAttempts = Vec<(TimeInterval, WriteOutcome, Option<Strin
 pub(crate) fn check(names: &BTreeMap<String, CreationAttempts>) -> Vec<Violation> {
     let mut violations = Vec::new();
     for (name, attempts) in names {
-        let count = |outcome| attempts.iter().filter(|(_, it, _)| *it == outcome).count();
+        let count = |outcome| attempts.iter().filter(|(_, actual, _)| *actual == outcome).count();
         let (created, rejected) = (count(WriteOutcome::Succeeded), count(WriteOutcome::Rejected));
         if created > 1 {
             violations.push(Violation::new("I9", format!("{created} users were created with the name {name}")));

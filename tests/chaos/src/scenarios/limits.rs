@@ -215,8 +215,12 @@ async fn exhaust_file_descriptors(ctx: &mut ScenarioRun) -> Result<()> {
 async fn login_flood(ctx: &mut ScenarioRun) -> Result<()> {
     let participants = ctx.participants();
     let index = ctx.fixture.follower().await?;
-    let connected =
-        participants.nodes.iter().find(|it| it.index == index).context("the node is not part of the workload")?.clone();
+    let connected = participants
+        .nodes
+        .iter()
+        .find(|participant| participant.index == index)
+        .context("the node is not part of the workload")?
+        .clone();
     let (user, _) = participants.users.first().context("no user")?.clone();
     let issuer = participants.realm.issuer.clone();
     let mut tasks = JoinSet::new();

@@ -50,7 +50,7 @@ impl ScenarioRun {
     /// I15: checks that an isolated node answers no request that needs a quorum, and keeps serving those that do not.
     pub(crate) async fn check_fails_closed(&mut self, index: usize, partitioned_at: Instant) -> Result<()> {
         let participants = self.participants();
-        let node = participants.nodes.iter().find(|it| it.index == index);
+        let node = participants.nodes.iter().find(|entry| entry.index == index);
         let Some(node) = node else { anyhow::bail!("node {} is not part of the workload", index + 1) };
         let token = {
             let records = self.recorder().lock();
@@ -65,8 +65,9 @@ impl ScenarioRun {
         // too.
         let newer = {
             let records = self.recorder().lock();
-            let codes = records.presentations.iter().filter(|(_, it)| it.kind == CredentialKind::Code);
-            let mut since = codes.filter(|(_, it)| it.attempts.iter().all(|(span, _)| span.start > partitioned_at));
+            let codes = records.presentations.iter().filter(|(_, entry)| entry.kind == CredentialKind::Code);
+            let mut since =
+                codes.filter(|(_, entry)| entry.attempts.iter().all(|(interval, _)| interval.start > partitioned_at));
             since.next().map(|(code, _)| code.clone())
         };
         let redeemed = async {

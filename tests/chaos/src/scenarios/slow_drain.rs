@@ -127,8 +127,8 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
     ctx.fixture.cluster.wait_for_leader(&followers).await.or_violation("I14", "electing a new leader")?;
 
     let revoke = async || {
-        let (span, response) = timed(at_follower.revoke(&client, &token)).await;
-        (ctx.recorder().record_write(follower, span, &response) == WriteOutcome::Succeeded).then_some(span)
+        let (interval, response) = timed(at_follower.revoke(&client, &token)).await;
+        (ctx.recorder().record_write(follower, interval, &response) == WriteOutcome::Succeeded).then_some(interval)
     };
     let revoked = eventually("the token is revoked", recovery_timeout(), revoke)
         .await
@@ -154,11 +154,11 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
     }
     let mut history =
         TokenHistory { token, revocations: vec![(revoked, WriteOutcome::Succeeded)], introspections: Vec::new() };
-    for (span, response) in reads.join_all().await {
+    for (interval, response) in reads.join_all().await {
         ctx.recorder().record_read(&response);
         history
             .introspections
-            .extend(response.ok().and_then(|response| response.active()).map(|active| (leader, span, active)));
+            .extend(response.ok().and_then(|response| response.active()).map(|active| (leader, interval, active)));
     }
     ctx.recorder().lock().token_histories.push(history);
     let was_exercised = had_backlog && has_drained && !has_appended;
@@ -175,6 +175,6 @@ fn proxy(ctx: &ScenarioRun, index: usize) -> Result<&PeerProxy> {
 
 fn endpoint(ctx: &ScenarioRun, index: usize) -> Result<HttpsEndpoint> {
     let participants = ctx.participants();
-    let node = participants.nodes.iter().find(|it| it.index == index);
+    let node = participants.nodes.iter().find(|participant| participant.index == index);
     Ok(node.context("the node is not part of the workload")?.https.clone())
 }

@@ -22,7 +22,7 @@ impl Worker {
             let Ok(target) = self.node(node) else { return };
             let request = target.https.request(Method::POST, "/token").basic_auth(&client.id, Some(&client.secret));
             let request = request.header("dpop", proof).form(&[("grant_type", "client_credentials")]);
-            let (span, response) = timed(target.https.send(request)).await;
+            let (interval, response) = timed(target.https.send(request)).await;
             // Until an upgrade is finalised, proofs are ignored.
             let is_bound = response.as_ref().is_ok_and(|response| response.body.contains(r#""token_type":"DPoP""#));
             let outcome = match WriteOutcome::from_response(&response) {
@@ -30,7 +30,7 @@ impl Worker {
                 WriteOutcome::Rejected => RedemptionOutcome::Rejected,
                 WriteOutcome::Succeeded | WriteOutcome::Unknown => RedemptionOutcome::Unknown,
             };
-            self.record_presentation(CredentialKind::Proof, proof, span, &outcome);
+            self.record_presentation(CredentialKind::Proof, proof, interval, &outcome);
         });
         tokio::join!(one, two);
     }
@@ -49,7 +49,7 @@ impl Worker {
         let [one, two] = [node, node + 1].map(|node| async move {
             let Ok(target) = self.node(node) else { return };
             let mut tab = browser.with_nodes(std::slice::from_ref(&target.https));
-            let (span, response) = timed(tab.fetch(Method::POST, &form.action, Some(&form.fields))).await;
+            let (interval, response) = timed(tab.fetch(Method::POST, &form.action, Some(&form.fields))).await;
             let outcome = match &response {
                 Ok(response) if response.header("location").contains("?code=") => {
                     RedemptionOutcome::Granted(String::new())
@@ -57,7 +57,7 @@ impl Worker {
                 Ok(response) if response.status == 400 => RedemptionOutcome::Rejected,
                 _ => RedemptionOutcome::Unknown,
             };
-            self.record_presentation(CredentialKind::Pushed, url, span, &outcome);
+            self.record_presentation(CredentialKind::Pushed, url, interval, &outcome);
         });
         tokio::join!(one, two);
         Ok(())

@@ -47,13 +47,13 @@ impl Worker {
     async fn submit_code(&self, pending_login: &mut Option<(Browser, HtmlForm)>, code: &str) -> Option<Browser> {
         let (mut browser, form) = pending_login.take()?;
         let fields = form.clone().with("code", code).fields;
-        let (span, response) = timed(browser.fetch(Method::POST, &form.action, Some(&fields))).await;
+        let (interval, response) = timed(browser.fetch(Method::POST, &form.action, Some(&fields))).await;
         let outcome = match &response {
             Ok(response) if response.header("location") == "/home" => RedemptionOutcome::Granted(String::new()),
             Ok(response) if [403, 429].contains(&response.status) => RedemptionOutcome::Rejected,
             _ => RedemptionOutcome::Unknown,
         };
-        self.record_presentation(CredentialKind::Factor, code, span, &outcome);
+        self.record_presentation(CredentialKind::Factor, code, interval, &outcome);
         match outcome {
             RedemptionOutcome::Granted(_) => return Some(browser),
             RedemptionOutcome::Rejected => *pending_login = Some((browser, form)),

@@ -56,10 +56,10 @@ impl Worker {
     /// Creates a user, then reads it back at the same node and at the next one.
     async fn create_user(&self, target: &NodeEndpoints, name: &str) {
         let body = build_scim_user(name, "v0");
-        let (span, response) = timed(target.scim.send(Method::POST, "/Users", Some(&body))).await;
-        let outcome = self.recorder.record_write(target.index, span, &response);
+        let (interval, response) = timed(target.scim.send(Method::POST, "/Users", Some(&body))).await;
+        let outcome = self.recorder.record_write(target.index, interval, &response);
         let id = parse_resource_id(&response);
-        let creation = (span, outcome, id.clone());
+        let creation = (interval, outcome, id.clone());
         self.recorder.lock().creations_by_name.entry(name.to_owned()).or_default().push(creation);
         let (WriteOutcome::Succeeded, Some(id)) = (outcome, id) else { return };
         let Ok(next) = self.node(target.index + 1) else { return };

@@ -20,7 +20,7 @@ pub(crate) struct RequestRecord {
     /// The index of the node that received the request.
     pub(crate) node: usize,
     /// The start and end of the request.
-    pub(crate) span: TimeInterval,
+    pub(crate) interval: TimeInterval,
     /// The HTTP status, or 0 if there was no response.
     pub(crate) status: u16,
 }
@@ -67,7 +67,7 @@ impl Recorder {
     pub(crate) fn record_write(
         &self,
         node: usize,
-        span: TimeInterval,
+        interval: TimeInterval,
         response: &anyhow::Result<HttpResponse>,
     ) -> WriteOutcome {
         let outcome = WriteOutcome::from_response(response);
@@ -75,8 +75,8 @@ impl Recorder {
         records.operations += 1;
         match outcome {
             WriteOutcome::Succeeded => {
-                records.acknowledged.push(span.end);
-                records.acknowledged_by_node.entry(node).or_default().push(span.end);
+                records.acknowledged.push(interval.end);
+                records.acknowledged_by_node.entry(node).or_default().push(interval.end);
             }
             WriteOutcome::Unknown => records.unknown += 1,
             WriteOutcome::Rejected => {}

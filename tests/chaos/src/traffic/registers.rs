@@ -62,13 +62,13 @@ impl Worker {
             target.index,
             self.name_counter.fetch_add(1, Ordering::Relaxed)
         );
-        let (span, response) =
+        let (interval, response) =
             timed(target.scim.send(Method::POST, "/Users", Some(&build_scim_user(&name, "v0")))).await;
-        let outcome = self.recorder.record_write(target.index, span, &response);
+        let outcome = self.recorder.record_write(target.index, interval, &response);
         let id = parse_resource_id(&response);
         let mut records = self.recorder.lock();
         // The user may exist although the response was lost.
-        records.creations_by_name.entry(name).or_default().push((span, outcome, id.clone()));
+        records.creations_by_name.entry(name).or_default().push((interval, outcome, id.clone()));
         let id = id?;
         (outcome == WriteOutcome::Succeeded).then(|| records.registers.push((id.clone(), Vec::new())));
         Some(id)
@@ -77,15 +77,15 @@ impl Worker {
     async fn write_register(&self, target: &NodeEndpoints, id: &str, value: u32) -> Option<(TimeInterval, RegisterOp)> {
         let operation = json!({"op": "replace", "path": "displayName", "value": format!("v{value}")});
         let body = json!({"schemas": [PATCH_SCHEMA], "Operations": [operation]});
-        let (span, response) = timed(target.scim.send(Method::PATCH, &format!("/Users/{id}"), Some(&body))).await;
-        Some((span, RegisterOp::Write(value, self.recorder.record_write(target.index, span, &response))))
+        let (interval, response) = timed(target.scim.send(Method::PATCH, &format!("/Users/{id}"), Some(&body))).await;
+        Some((interval, RegisterOp::Write(value, self.recorder.record_write(target.index, interval, &response))))
     }
 
     async fn read_register(&self, target: &NodeEndpoints, id: &str) -> Option<(TimeInterval, RegisterOp)> {
-        let (span, response) = timed(target.scim.send(Method::GET, &format!("/Users/{id}"), None)).await;
+        let (interval, response) = timed(target.scim.send(Method::GET, &format!("/Users/{id}"), None)).await;
         self.recorder.record_read(&response);
         Some((
-            span,
+            interval,
             RegisterOp::Read(parse_register_value(&response.ok()?.expect_status(200).ok()?.json().ok()?).ok()?),
         ))
     }

@@ -26,10 +26,10 @@ impl Worker {
             records.token_histories.len() - 1
         };
         self.introspect(node + 1, &token, history).await?;
-        let (span, response) = timed(target.https.revoke(client, &token)).await;
-        let outcome = self.recorder.record_write(node, span, &response);
+        let (interval, response) = timed(target.https.revoke(client, &token)).await;
+        let outcome = self.recorder.record_write(node, interval, &response);
         if let Some(history) = self.recorder.lock().token_histories.get_mut(history) {
-            history.revocations.push((span, outcome));
+            history.revocations.push((interval, outcome));
         }
         let (one, two, three) = tokio::join!(
             self.introspect(node, &token, history),
@@ -42,13 +42,13 @@ impl Worker {
     /// Introspects a token at a node and records the result.
     async fn introspect(&self, node: usize, token: &str, history: usize) -> Result<()> {
         let target = self.node(node)?;
-        let (span, response) = timed(target.https.introspect(&self.participants.client, token)).await;
+        let (interval, response) = timed(target.https.introspect(&self.participants.client, token)).await;
         self.recorder.record_read(&response);
         if let (Some(active), Some(history)) = (
             response.ok().and_then(|response| response.active()),
             self.recorder.lock().token_histories.get_mut(history),
         ) {
-            history.introspections.push((target.index, span, active));
+            history.introspections.push((target.index, interval, active));
         }
         Ok(())
     }

@@ -34,12 +34,12 @@ impl Worker {
         &self,
         kind: CredentialKind,
         credential: &str,
-        span: TimeInterval,
+        interval: TimeInterval,
         outcome: &RedemptionOutcome,
     ) {
         let mut records = self.recorder.lock();
         let entry = CredentialHistory { kind, attempts: Vec::new() };
-        records.presentations.entry(credential.to_owned()).or_insert(entry).attempts.push((span, outcome.clone()));
+        records.presentations.entry(credential.to_owned()).or_insert(entry).attempts.push((interval, outcome.clone()));
     }
 
     /// Keeps rotating the refresh tokens of a family, and starts a new family when a refresh fails.
@@ -82,9 +82,9 @@ impl Worker {
     ) -> Result<String> {
         let code = app.obtain_code(browser, user, SCOPE).await?;
         let target = self.node(node)?;
-        let (span, response) = timed(app.redeem_code(&target.https, &code)).await;
-        self.recorder.record_write(target.index, span, &response);
-        self.record_presentation(CredentialKind::Code, &code, span, &classify_response(&response));
+        let (interval, response) = timed(app.redeem_code(&target.https, &code)).await;
+        self.recorder.record_write(target.index, interval, &response);
+        self.record_presentation(CredentialKind::Code, &code, interval, &classify_response(&response));
         Ok(TokenSet::from_response(response?)?.refresh)
     }
 
@@ -96,10 +96,10 @@ impl Worker {
         node: usize,
     ) -> RedemptionOutcome {
         let Ok(target) = self.node(node) else { return RedemptionOutcome::Unknown };
-        let (span, response) = timed(application.refresh(&target.https, token)).await;
-        self.recorder.record_write(target.index, span, &response);
+        let (interval, response) = timed(application.refresh(&target.https, token)).await;
+        self.recorder.record_write(target.index, interval, &response);
         let outcome = classify_response(&response);
-        self.record_presentation(kind, token, span, &outcome);
+        self.record_presentation(kind, token, interval, &outcome);
         outcome
     }
 
@@ -112,13 +112,13 @@ impl Worker {
         let assertion = &assertion;
         let requests = [number, number + 1].map(|node| async move {
             let Ok(target) = self.node(node) else { return };
-            let (span, response) = timed(service.request_token(&target.https, assertion)).await;
-            let outcome = match self.recorder.record_write(target.index, span, &response) {
+            let (interval, response) = timed(service.request_token(&target.https, assertion)).await;
+            let outcome = match self.recorder.record_write(target.index, interval, &response) {
                 WriteOutcome::Succeeded => RedemptionOutcome::Granted(String::new()),
                 WriteOutcome::Rejected => RedemptionOutcome::Rejected,
                 WriteOutcome::Unknown => RedemptionOutcome::Unknown,
             };
-            self.record_presentation(CredentialKind::Assertion, assertion, span, &outcome);
+            self.record_presentation(CredentialKind::Assertion, assertion, interval, &outcome);
         });
         let [one, two] = requests;
         tokio::join!(one, two);
@@ -137,9 +137,14 @@ impl Worker {
         let codes = &codes;
         let polls = [node, node + 1].map(|node| async move {
             let Ok(target) = self.node(node) else { return };
-            let (span, response) = timed(app.poll_device_token(&target.https, codes)).await;
-            self.recorder.record_write(target.index, span, &response);
-            self.record_presentation(CredentialKind::Device, &codes.device_code, span, &classify_response(&response));
+            let (interval, response) = timed(app.poll_device_token(&target.https, codes)).await;
+            self.recorder.record_write(target.index, interval, &response);
+            self.record_presentation(
+                CredentialKind::Device,
+                &codes.device_code,
+                interval,
+                &classify_response(&response),
+            );
         });
         let [one, two] = polls;
         tokio::join!(one, two);
@@ -164,9 +169,9 @@ impl Worker {
             let (this, application, code) = (&self, &application, &code);
             let requests = [number, number + 1].map(|node| async move {
                 let Ok(target) = this.node(node) else { return };
-                let (span, response) = timed(application.redeem_code(&target.https, code)).await;
-                this.recorder.record_write(target.index, span, &response);
-                this.record_presentation(CredentialKind::Code, code, span, &classify_response(&response));
+                let (interval, response) = timed(application.redeem_code(&target.https, code)).await;
+                this.recorder.record_write(target.index, interval, &response);
+                this.record_presentation(CredentialKind::Code, code, interval, &classify_response(&response));
             });
             let [one, two] = requests;
             tokio::join!(one, two);

@@ -45,10 +45,10 @@ impl Worker {
         };
         // Use the tokens during the suspension request, and after it.
         let suspend = async {
-            let (span, response) = timed(self.set_active(user, number + 1, false)).await;
-            let outcome = self.recorder.record_write(self.node(number + 1)?.index, span, &response);
+            let (interval, response) = timed(self.set_active(user, number + 1, false)).await;
+            let outcome = self.recorder.record_write(self.node(number + 1)?.index, interval, &response);
             if let Some(suspension) = self.recorder.lock().suspensions.get_mut(position) {
-                suspension.request = Some((span, outcome));
+                suspension.request = Some((interval, outcome));
             }
             anyhow::Ok(())
         };
@@ -78,7 +78,7 @@ impl Worker {
         records.operations += attempts.len();
         if let Some(suspension) = records.suspensions.get_mut(position) {
             suspension.attempts.extend(
-                attempts.map(|(credential, span, was_accepted)| (target.index, credential, span, was_accepted)),
+                attempts.map(|(credential, interval, was_accepted)| (target.index, credential, interval, was_accepted)),
             );
         }
     }

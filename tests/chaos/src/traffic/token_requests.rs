@@ -13,20 +13,21 @@ impl Worker {
     pub(super) async fn request_tokens(self, node: usize) {
         let Ok(target) = self.node(node) else { return };
         while self.sleep_unless_stopped(TOKEN_INTERVAL).await {
-            let (span, response) = timed(target.https.request_token(&self.participants.client, "storage.read:/")).await;
+            let (interval, response) =
+                timed(target.https.request_token(&self.participants.client, "storage.read:/")).await;
             self.recorder.record_read(&response);
             let status = response.map(|response| response.status).unwrap_or_default();
-            self.recorder.lock().token_requests.push(RequestRecord { node, span, status });
+            self.recorder.lock().token_requests.push(RequestRecord { node, interval, status });
         }
     }
 
     pub(super) async fn fetch_keys(self, node: usize) {
         let Ok(target) = self.node(node) else { return };
         while self.sleep_unless_stopped(JWKS_INTERVAL).await {
-            let (span, response) = timed(target.https.get("/jwk")).await;
+            let (interval, response) = timed(target.https.get("/jwk")).await;
             self.recorder.record_read(&response);
             let status = response.map(|response| response.status).unwrap_or_default();
-            self.recorder.lock().key_requests.push(RequestRecord { node, span, status });
+            self.recorder.lock().key_requests.push(RequestRecord { node, interval, status });
         }
     }
 }

@@ -14,21 +14,21 @@ fn target() -> &'static Target {
 
 fn export_seeds_and_dictionary() -> &'static Target {
     let target = target();
-    if let Some(folder) = std::env::var_os("WOAD_FUZZ_SEEDS") {
-        for (place, seed) in (target.seeds)().iter().enumerate() {
-            std::fs::write(Path::new(&folder).join(format!("seed-{place}")), seed).expect("a seed can be written");
+    if let Some(dir) = std::env::var_os("WOAD_FUZZ_SEEDS") {
+        for (index, seed) in (target.seeds)().iter().enumerate() {
+            std::fs::write(Path::new(&dir).join(format!("seed-{index}")), seed).expect("a seed can be written");
         }
     }
     if let Some(file) = std::env::var_os("WOAD_FUZZ_WORDS") {
         let quoted = |byte: u8| format!("\\x{byte:02x}");
         let word = |word: &&str| format!("\"{}\"\n", word.bytes().map(quoted).collect::<String>());
-        let words: String = target.words.iter().map(word).collect();
-        std::fs::write(file, words).expect("a dictionary can be written");
+        let dictionary: String = target.dictionary.iter().map(word).collect();
+        std::fs::write(file, dictionary).expect("a dictionary can be written");
     }
     target
 }
 
-fuzz_target!(init: { begin(); }, |data: &[u8]| {
+fuzz_target!(init: { export_seeds_and_dictionary(); }, |data: &[u8]| {
     static TARGET: std::sync::OnceLock<&Target> = std::sync::OnceLock::new();
     (TARGET.get_or_init(target).run)(data);
 });

@@ -11,7 +11,7 @@ pub const TARGET: Target = Target {
     name: "addresses",
     run: target,
     seeds: || crate::text_seeds(&["node-1.example.org:7000", "10.0.0.7:7000", "[2001:db8::1]:7000", "woad://0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a/3", "0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a"]),
-    words: &["woad://", ":7000", "[::1]", "[::ffff:10.0.0.1%eth0]", "0x7f.1", "/0", "/+1", "xn--", ".", "-"],
+    dictionary: &["woad://", ":7000", "[::1]", "[::ffff:10.0.0.1%eth0]", "0x7f.1", "/0", "/+1", "xn--", ".", "-"],
     rounds: 20_000,
 };
 

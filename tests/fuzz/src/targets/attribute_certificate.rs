@@ -1,6 +1,6 @@
 //! Fuzzes the parsing and verification of VOMS attribute certificates, as sites perform them.
 
-use woad_attribute_certificates::{AttributeCertificate, X500Name, VomsLibrary, SiteContext};
+use woad_attribute_certificates::{AttributeCertificate, SiteContext, VomsLibrary, X500Name};
 
 use crate::Target;
 
@@ -9,7 +9,7 @@ pub const TARGET: Target = Target {
     name: "attribute_certificate",
     run: target,
     seeds: || vec![SAMPLE.to_vec()],
-    words: &["\u{30}\u{0}", "\u{4}\u{1}a", "\u{5}\u{0}", "\u{1}\u{1}\u{1}", "/lab", "://", "\u{6}\u{3}U\u{1d}7"],
+    dictionary: &["\u{30}\u{0}", "\u{4}\u{1}a", "\u{5}\u{0}", "\u{1}\u{1}\u{1}", "/lab", "://", "\u{6}\u{3}U\u{1d}7"],
     rounds: 4000,
 };
 
@@ -28,10 +28,15 @@ pub fn target(data: &[u8]) {
             assert!(!name.to_rfc2253().contains(char::is_control), "{name:?}");
         }
     }
-    let site = SiteContext { now: certificate.not_before, holder: HOLDER_CERTIFICATE, lsc: Some("/CN=a\n/CN=b\n"), host: Some("a") };
+    let site = SiteContext {
+        now: certificate.not_before,
+        holder: HOLDER_CERTIFICATE,
+        lsc: Some("/CN=a\n/CN=b\n"),
+        host: Some("a"),
+    };
     for program in [VomsLibrary::Cpp, VomsLibrary::Java] {
         if let Ok(errors) = certificate.list_site_errors(program, &site) {
-            assert!(!errors.is_empty(), "it was given to somebody else");
+            assert!(!errors.is_empty(), "it was issued to another holder");
         }
     }
 }

@@ -18,7 +18,7 @@ pub const TARGET: Target = Target {
             "TO Issuer \"/C=IT/CN=CA\" \\\n  PERMIT Subject \"/C=IT/O=Lab/.*\"\nTO Issuer SELF DENY Subject \"/C=IT/O=Lab/CN=Bob\"\n",
         ])
     },
-    words: &["access_id_CA", "pos_rights", "neg_rights", "cond_subjects", " globus ", "CA:sign", "'", "\"", "\\", "*", ".*", "SELF", "DENY"],
+    dictionary: &["access_id_CA", "pos_rights", "neg_rights", "cond_subjects", " globus ", "CA:sign", "'", "\"", "\\", "*", ".*", "SELF", "DENY"],
     rounds: 20_000,
 };
 

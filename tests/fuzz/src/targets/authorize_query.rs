@@ -15,7 +15,7 @@ pub const TARGET: Target = Target {
         "client_id=rp&request=eyJhbGciOiJub25lIn0.e30.&response_mode=query&acr_values=1",
         "client_id=rp&response_type=code&id_token_hint=a.b.c&state=1&state=2",
     ]),
-    words: &["&", "=", "%00", "%7B%7B%7B", "redirect_uri=", "&redirect_uri=", "claims=", "prompt=none", "&state=", "request_uri=x", "max_age=4294967296", "%5B%5B%5B%5B", "scope=", "%C3%A9"],
+    dictionary: &["&", "=", "%00", "%7B%7B%7B", "redirect_uri=", "&redirect_uri=", "claims=", "prompt=none", "&state=", "request_uri=x", "max_age=4294967296", "%5B%5B%5B%5B", "scope=", "%C3%A9"],
     rounds: 10_000,
 };
 

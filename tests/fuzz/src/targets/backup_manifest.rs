@@ -12,7 +12,7 @@ pub const TARGET: Target = Target {
     name: "backup_manifest",
     run: target,
     seeds,
-    words: &["\"parts\":[", "\"name\":\"", "../", "\"plain_bytes\":18446744073709551615", "\"format\":2", "\n", "{", "\\u0000"],
+    dictionary: &["\"parts\":[", "\"name\":\"", "../", "\"plain_bytes\":18446744073709551615", "\"format\":2", "\n", "{", "\\u0000"],
     rounds: 5000,
 };
 

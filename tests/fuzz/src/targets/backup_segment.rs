@@ -11,7 +11,7 @@ pub const TARGET: Target = Target {
     name: "backup_segment",
     run: target,
     seeds,
-    words: &["\"first_index\":", "\"sealed_bytes\":18446744073709551615", "\"format\":2", "\n", "age-encryption.org/v1", "-> X25519 "],
+    dictionary: &["\"first_index\":", "\"sealed_bytes\":18446744073709551615", "\"format\":2", "\n", "age-encryption.org/v1", "-> X25519 "],
     rounds: 5000,
 };
 

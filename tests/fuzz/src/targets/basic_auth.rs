@@ -13,7 +13,7 @@ pub const TARGET: Target = Target {
     name: "basic_auth",
     run: target,
     seeds: || crate::text_seeds(&["Basic YTpi\n", "basic aG9zdCUzQXNlLm9yZzp4JTJCeSt6\nclient_id=host%3Ase.org", "\nclient_id=a&client_secret=b", "Bearer abc\nclient_id=a"]),
-    words: &["Basic ", "YTpi", "OmI=", "=", "\n", "client_id=", "&client_secret=", "client_assertion=", " ", "%3A"],
+    dictionary: &["Basic ", "YTpi", "OmI=", "=", "\n", "client_id=", "&client_secret=", "client_assertion=", " ", "%3A"],
     rounds: 15_000,
 };
 

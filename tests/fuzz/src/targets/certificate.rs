@@ -16,7 +16,7 @@ pub const TARGET: Target = Target {
     name: "certificate",
     run: target,
     seeds: || vec![CERTIFICATE.to_vec(), REQUEST.to_vec()],
-    words: &["woad://", "\u{6}\u{3}U\u{1d}\u{11}"],
+    dictionary: &["woad://", "\u{6}\u{3}U\u{1d}\u{11}"],
     rounds: 4000,
 };
 

@@ -38,7 +38,7 @@ pub const TARGET: Target = Target {
     name: "certificate_chain",
     run: target,
     seeds: || PROXIES.into_iter().chain(ISSUED_CERTIFICATES).map(|pem| parse_pem_certificates(pem).concat()).collect(),
-    words: &["\u{6}\u{8}+\u{6}\u{1}\u{5}\u{5}\u{7}\u{1}\u{e}", "\u{6}\u{3}U\u{1d}\u{13}", "0\u{0}"],
+    dictionary: &["\u{6}\u{8}+\u{6}\u{1}\u{5}\u{5}\u{7}\u{1}\u{e}", "\u{6}\u{3}U\u{1d}\u{13}", "0\u{0}"],
     rounds: 3000,
 };
 

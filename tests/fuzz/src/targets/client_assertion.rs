@@ -12,7 +12,7 @@ pub const TARGET: Target = Target {
     name: "client_assertion",
     run: target,
     seeds,
-    words: &[
+    dictionary: &[
         "\n", "\"alg\":\"ES256\"", "\"alg\":\"RS256\"", "\"alg\":\"none\"", "\"crit\":[\"b64\"]", "\"kid\":\"", "\"aud\":[\"", "\"exp\":1e999", "\"iat\":null", "\"jti\":\"\"",
         "\"keys\":[", "\"kty\":\"RSA\"", "\"kty\":\"oct\"", "\"e\":\"AQ\"", "\"crv\":\"P-521\"", "\"x\":\"\"", "AAAA", "\\u0000",
     ],

@@ -16,7 +16,7 @@ pub const TARGET: Target = Target {
     name: "client_metadata",
     run: target,
     seeds,
-    words: &[
+    dictionary: &[
         "\"jwk\":", "\\\"keys\\\":[", "\\\"d\\\":\\\"AA\\\"", "\"scope\":\"", "storage.read:/a/../b", "redirect_uris", "https://", "http://localhost", "null", "javascript:",
         "\"grant_types\":[\"implicit\"]", "client_credentials", "private_key_jwt", "\\u0000", "]", "}", "4294967295",
     ],

@@ -14,7 +14,7 @@ use crate::Target;
 use crate::script::InputScript;
 
 /// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "cluster_rows", run: target, seeds, words: &[], rounds: 5000 };
+pub const TARGET: Target = Target { name: "cluster_rows", run: target, seeds, dictionary: &[], rounds: 5000 };
 
 fn cluster_key() -> ClusterKey {
     ClusterKey::from_bytes(&[7; 32]).unwrap()

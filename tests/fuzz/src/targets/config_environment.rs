@@ -10,7 +10,7 @@ pub const TARGET: Target = Target {
     name: "config_environment",
     run: target,
     seeds: || crate::text_seeds(&["WOAD_NODE_DATA_DIR=/var/lib/woad", "WOAD_HTTPS_LISTEN=[\"0.0.0.0:8443\"]\nWOAD_HTTPS_PLAIN=true", "WOAD_CLUSTER_JOIN_TOKEN=secret-secret-secret\nWOAD_LOG_FORMAT=json", "WOAD_HTTPS_TRUSTED_PROXIES=10.0.0.0/8"]),
-    words: &["WOAD_", "WOAD_NODE_", "WOAD_HTTPS_LISTEN=", "\n", "=", "\"", "[", "true", "\n[node]\n", "{", "WOAD_CLUSTER_JOIN_TOKEN=", "'''", "10s"],
+    dictionary: &["WOAD_", "WOAD_NODE_", "WOAD_HTTPS_LISTEN=", "\n", "=", "\"", "[", "true", "\n[node]\n", "{", "WOAD_CLUSTER_JOIN_TOKEN=", "'''", "10s"],
     rounds: 1500,
 };
 

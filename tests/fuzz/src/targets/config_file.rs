@@ -6,11 +6,28 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "config_file",
     run: target,
-    seeds: || crate::text_seeds(&[
-        "[node]\ndata_dir = \"/var/lib/woad\"\n[https]\nlisten = [\"0.0.0.0:8443\"]\ntrusted_proxies = [\"10.0.0.0/24\"]\nplain = false\n[peer]\nlisten = \"0.0.0.0:7000\"\n",
-        "[operations]\nlisten = [\"127.0.0.1:9100\"]\n[log]\nlevel = \"info\"\nformat = \"json\"\n[limits]\n[cluster]\njoin_token = \"secret-secret-secret\"\n",
-    ]),
-    words: &["[node]\n", "[https]\n", "listen = ", "\"10s\"", "[[", "a.b.c = 1\n", "\"\"\"", "'''", "{a={a=", "inf", "1979-05-27T07:32:00Z", "\\U0010ffff", "[[[[[[[[", "trusted_proxies"],
+    seeds: || {
+        crate::text_seeds(&[
+            "[node]\ndata_dir = \"/var/lib/woad\"\n[https]\nlisten = [\"0.0.0.0:8443\"]\ntrusted_proxies = [\"10.0.0.0/24\"]\nplain = false\n[peer]\nlisten = \"0.0.0.0:7000\"\n",
+            "[operations]\nlisten = [\"127.0.0.1:9100\"]\n[log]\nlevel = \"info\"\nformat = \"json\"\n[limits]\n[cluster]\njoin_token = \"secret-secret-secret\"\n",
+        ])
+    },
+    dictionary: &[
+        "[node]\n",
+        "[https]\n",
+        "listen = ",
+        "\"10s\"",
+        "[[",
+        "a.b.c = 1\n",
+        "\"\"\"",
+        "'''",
+        "{a={a=",
+        "inf",
+        "1979-05-27T07:32:00Z",
+        "\\U0010ffff",
+        "[[[[[[[[",
+        "trusted_proxies",
+    ],
     rounds: 1500,
 };
 
@@ -25,7 +42,8 @@ pub fn target(data: &[u8]) {
         std::fs::write(&path, text).expect("a file can be written");
         woad::config::load(Some(&path), [])
     });
-    let is_secret_only_in_token = text.lines().all(|line| line.starts_with("join_token = \"") || !line.contains(SECRET));
+    let is_secret_only_in_token =
+        text.lines().all(|line| line.starts_with("join_token = \"") || !line.contains(SECRET));
     let output = match file {
         Ok(config) => serde_json::to_string(&config).expect("settings can be written"),
         Err(error) => error.to_string(),
@@ -35,5 +53,5 @@ pub fn target(data: &[u8]) {
 }
 
 thread_local! {
-    static TEMP_DIR: tempfile::TempDir = tempfile::tempdir().expect("a folder for files");
+    static TEMP_DIR: tempfile::TempDir = tempfile::tempdir().expect("a temporary directory");
 }

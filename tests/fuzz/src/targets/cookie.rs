@@ -11,7 +11,7 @@ pub const TARGET: Target = Target {
     name: "cookie",
     run: target,
     seeds: || crate::text_seeds(&["a=b; __Host-woad=x; c=d", "__Host-woad=x; __Host-woad=y", "__Host-woad-csrf=AAAA\n__Host-woad-device=BBBB"]),
-    words: &["__Host-woad=", "__Host-woad-csrf=", ";", "=", " ", "\n", "\"", "__host-woad=", "\t"],
+    dictionary: &["__Host-woad=", "__Host-woad-csrf=", ";", "=", " ", "\n", "\"", "__host-woad=", "\t"],
     rounds: 20_000,
 };
 

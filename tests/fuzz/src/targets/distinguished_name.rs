@@ -9,7 +9,7 @@ pub const TARGET: Target = Target {
     name: "distinguished_name",
     run: target,
     seeds: || crate::text_seeds(&["CN=Ada Lovelace,O=INFN,C=IT", "cn = Ada , OU=\"a, b\"+L=x;DC=org", "EMAILADDRESS=ada@example.org,CN=x", "2.5.4.3=#0c0141,1.2.3=\\41\\,\\ ", "O=\\#x,CN=\\ a\\ "]),
-    words: &["CN=", ",", "+", ";", "\\", "\"", "#0c01", "\\2C", "OID.2.5.4.3=", "E=", "=", " ", "\\C3\\A9"],
+    dictionary: &["CN=", ",", "+", ";", "\\", "\"", "#0c01", "\\2C", "OID.2.5.4.3=", "E=", "=", " ", "\\C3\\A9"],
     rounds: 20_000,
 };
 

@@ -9,7 +9,7 @@ pub const TARGET: Target = Target {
     name: "form",
     run: target,
     seeds: || crate::text_seeds(&["grant_type=client_credentials&scope=openid+profile&client_id=a%3Ab", "a=1+2%2B3&b=%C3%A9&empty=&flag&resource=x&resource=y&=z", "a=1&a=2", "audience=a&audience=b&x=%E2%82%AC"]),
-    words: &["&", "=", "+", "%", "%00", "%26", "%3D", "%C3%A9", "%FF", "%ED%A0%80", "a=", "resource=", "&&", "%25", ";"],
+    dictionary: &["&", "=", "+", "%", "%00", "%26", "%3D", "%C3%A9", "%FF", "%ED%A0%80", "a=", "resource=", "&&", "%25", ";"],
     rounds: 20_000,
 };
 

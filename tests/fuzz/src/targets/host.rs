@@ -9,7 +9,7 @@ pub const TARGET: Target = Target {
     name: "host",
     run: target,
     seeds: || crate::text_seeds(&["vo.example.org", "vo.example.org:8443", "[2001:db8::1]:443", "127.0.0.1:80", "https://vo.example.org/", "http://localhost:8080"]),
-    words: &["[", "]", ":", "443", "xn--", "0x7f", "%25", "..", "-", "https://", "@", "/", "?", "::ffff:1.2.3.4", "\u{e9}", "."],
+    dictionary: &["[", "]", ":", "443", "xn--", "0x7f", "%25", "..", "-", "https://", "@", "/", "?", "::ffff:1.2.3.4", "\u{e9}", "."],
     rounds: 10_000,
 };
 

@@ -15,7 +15,7 @@ pub const TARGET: Target = Target {
         "{\0\"\0k\0",
         "{\"kind\":\"manager\",\"user\":\"ada\",\"group\":\"cms\"}\r\n[1]\n{\"kind\":\"x\"}\n{\"a\":1,\"a\":2}\n",
     ]),
-    words: &["\n", "{\"kind\":\"user\"", "}", "[[[[[[[[[[[[[[[[", "{\"a\":", "\"kind\":", ",", "\\u0000", "1e999", "\u{feff}"],
+    dictionary: &["\n", "{\"kind\":\"user\"", "}", "[[[[[[[[[[[[[[[[", "{\"a\":", "\"kind\":", ",", "\\u0000", "1e999", "\u{feff}"],
     rounds: 4000,
 };
 

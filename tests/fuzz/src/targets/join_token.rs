@@ -9,7 +9,7 @@ pub const TARGET: Target = Target {
     name: "join_token",
     run: target,
     seeds: || crate::text_seeds(&["woad1.00112233445566ff.AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA.AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA.MTAuMC4wLjE6NzAwMCxub2RlLTIuZXhhbXBsZS5vcmc6NzAwMA"]),
-    words: &["woad1.", ".", "00112233445566ff", "MTAuMC4wLjE6NzAwMA", "=", "LA"],
+    dictionary: &["woad1.", ".", "00112233445566ff", "MTAuMC4wLjE6NzAwMA", "=", "LA"],
     rounds: 20_000,
 };
 

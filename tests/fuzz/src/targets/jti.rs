@@ -10,7 +10,7 @@ pub const TARGET: Target = Target {
     name: "jti",
     run: target,
     seeds: || crate::text_seeds(&["w1.2a.0.AAAAAAAAAAAAAAAAAAAAAA", "w1.ffffffffffffffff.AQEBAQEBAQEBAQEBAQEBAQ.AgICAgICAgICAgICAgICAg", "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a", "vo-1.test"]),
-    words: &["w1.", ".0.", "+2a", "00", "AAAAAAAAAAAAAAAAAAAAAB", "{", "urn:uuid:"],
+    dictionary: &["w1.", ".0.", "+2a", "00", "AAAAAAAAAAAAAAAAAAAAAB", "{", "urn:uuid:"],
     rounds: 20_000,
 };
 

@@ -13,7 +13,7 @@ pub const TARGET: Target = Target {
     name: "jwt",
     run: target,
     seeds,
-    words: &[".", "..", "=", "eyJhbGciOiJub25lIn0", "eyJraWQiOiJyc2ExIiwiYWxnIjoiSFMyNTYifQ", "eyJraWQiOiJlczEiLCJhbGciOiJSUzI1NiJ9", "AAAA", "-", "_", "+", "/"],
+    dictionary: &[".", "..", "=", "eyJhbGciOiJub25lIn0", "eyJraWQiOiJyc2ExIiwiYWxnIjoiSFMyNTYifQ", "eyJraWQiOiJlczEiLCJhbGciOiJSUzI1NiJ9", "AAAA", "-", "_", "+", "/"],
     rounds: 4000,
 };
 
@@ -22,8 +22,8 @@ fn seeds() -> Vec<Vec<u8>> {
 }
 
 fn valid_tokens() -> &'static BTreeSet<&'static str> {
-    static VALID_TOKENS: OnceLock<BTreeSet<&str>> = OnceLock::new();
-    VALID_TOKENS.get_or_init(|| VALID_TOKENS.lines().collect())
+    static PARSED: OnceLock<BTreeSet<&str>> = OnceLock::new();
+    PARSED.get_or_init(|| VALID_TOKENS.lines().collect())
 }
 
 /// Checks that arbitrary text is rejected unless it is, byte for byte, one of the tokens that the realm signed.

@@ -12,7 +12,7 @@ pub const TARGET: Target = Target {
     name: "jwt_claims",
     run: target,
     seeds,
-    words: &["\"exp\":", "\"sub\":", "\"nbf\":", "\"iss\":", "\"aud\":", "null", "1e9", "-1", "1.0", "[]", "{}", "\"1\"", "\\u0000", ",", "https://vo.example.org/"],
+    dictionary: &["\"exp\":", "\"sub\":", "\"nbf\":", "\"iss\":", "\"aud\":", "null", "1e9", "-1", "1.0", "[]", "{}", "\"1\"", "\\u0000", ",", "https://vo.example.org/"],
     rounds: 1500,
 };
 

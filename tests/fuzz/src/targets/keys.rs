@@ -6,7 +6,7 @@ use crate::Target;
 use crate::script::InputScript;
 
 /// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "keys", run: target, seeds, words: &["\0", "\u{1}", "\0\u{1}"], rounds: 20_000 };
+pub const TARGET: Target = Target { name: "keys", run: target, seeds, dictionary: &["\0", "\u{1}", "\0\u{1}"], rounds: 20_000 };
 
 type CompositeKey = (String, u32, [u8; 4]);
 

@@ -11,7 +11,7 @@ pub const TARGET: Target = Target {
     name: "password_hash",
     run: target,
     seeds: || crate::text_seeds(&["$argon2id$v=19$m=19456,t=2,p=1$d29hZC1uby1zdWNoLXVzZXI$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA", "$argon2i$m=8,t=1,p=1$c2FsdHNhbHQ$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA", "$2y$10$abcdefghijklmnopqrstuv"]),
-    words: &["$", "argon2id", "v=16", "m=4294967295", "t=0", "p=16777215", ",", "keyid=AA", "data=AA"],
+    dictionary: &["$", "argon2id", "v=16", "m=4294967295", "t=0", "p=16777215", ",", "keyid=AA", "data=AA"],
     rounds: 10_000,
 };
 

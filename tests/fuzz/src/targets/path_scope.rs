@@ -9,7 +9,7 @@ pub const TARGET: Target = Target {
     name: "path_scope",
     run: target,
     seeds: || crate::text_seeds(&["/a\n/a/b", "/a/b\n/a", "/\n/x", "/a%20b\n/a%20b/c", "/a\n/a/../b", "/%41\n/A/b"]),
-    words: &["/", "..", ".", "%2e", "%2E%2e", "%2f", "%5c", "\\", ";", "%3b", "%00", "%25", "//", "/../", "a", "\n"],
+    dictionary: &["/", "..", ".", "%2e", "%2E%2e", "%2f", "%5c", "\\", ";", "%3b", "%00", "%25", "//", "/../", "a", "\n"],
     rounds: 20_000,
 };
 

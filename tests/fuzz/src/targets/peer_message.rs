@@ -6,7 +6,7 @@ use raft_store::proto::{self, append_response, log_record::Payload};
 use crate::Target;
 
 /// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "peer_message", run: target, seeds, words: &[], rounds: 20_000 };
+pub const TARGET: Target = Target { name: "peer_message", run: target, seeds, dictionary: &[], rounds: 20_000 };
 
 pub(super) fn log_id(index: u64) -> proto::LogId {
     proto::LogId { leader: Some(proto::LeaderId { term: 3, node: 2 }), index }
@@ -30,8 +30,8 @@ fn seeds() -> Vec<Vec<u8>> {
     use prost::Message;
     let vote = Some(proto::Vote { leader: Some(proto::LeaderId { term: 3, node: 2 }), committed: true });
     let append = proto::AppendRequest { vote, previous: Some(log_id(0)), entries: sample_log_records(), committed: Some(log_id(3)) };
-    let proposal = proto::Proposal { entry: vec![1, 2], again: true };
-    let rejection = proto::Refusal { attempt: vec![1; 16], kind: 3, stamp_ms: 5 };
+    let proposal = proto::Proposal { entry: vec![1, 2], is_resend: true };
+    let rejection = proto::Rejection { attempt: vec![1; 16], kind: 3, stamp_ms: 5 };
     let messages: [Vec<u8>; PEER_MESSAGES as usize] = [
         append.encode_to_vec(),
         proto::VoteRequest { vote, last: Some(log_id(9)), leadership_transfer: true, transfer_from: vote }
@@ -40,7 +40,7 @@ fn seeds() -> Vec<Vec<u8>> {
         proto::TransferRequest { from: vote, to: 3, last: Some(log_id(9)) }.encode_to_vec(),
         proto::AppendResponse { result: Some(append_response::Result::Conflict(log_id(2))) }.encode_to_vec(),
         proto::ProposeBatch { proposals: vec![proposal.clone(), proposal] }.encode_to_vec(),
-        proto::ProposeAnswer { refusals: vec![rejection] }.encode_to_vec(),
+        proto::ProposeResponse { rejections: vec![rejection] }.encode_to_vec(),
         proto::HelloRequest { cluster_id: "c".into(), node: 2, last: Some(log_id(4)), ..Default::default() }.encode_to_vec(),
         proto::JoinRequest { token_id: "00".into(), secret: vec![7; 32], peer_address: "h:1".into(), ..Default::default() }.encode_to_vec(),
         proto::HeartbeatRequest { vote, previous: Some(log_id(7)), committed: None }.encode_to_vec(),

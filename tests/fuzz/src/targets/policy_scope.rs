@@ -11,7 +11,7 @@ pub const TARGET: Target = Target {
     name: "policy_scope",
     run: target,
     seeds: || crate::text_seeds(&["openid\nopenid", "storage.read:/a\nstorage.read:/a/b", "storage\\.(read|modify):/.*\nstorage.read:/x", "(a+)+$\naaaaaaaaaaaaaaaaaaaaaaaa!"]),
-    words: &["(a|a)*", "{1000}", "{0,65535}", "(?i)", "\\A", "\\z", "[[:alpha:]]", ")|(", ".*", "storage.read:/", "/..", "\n", "(?:", "\\p{L}", "^", "$"],
+    dictionary: &["(a|a)*", "{1000}", "{0,65535}", "(?i)", "\\A", "\\z", "[[:alpha:]]", ")|(", ".*", "storage.read:/", "/..", "\n", "(?:", "\\p{L}", "^", "$"],
     rounds: 1500,
 };
 

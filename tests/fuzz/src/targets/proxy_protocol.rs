@@ -18,7 +18,7 @@ pub const TARGET: Target = Target {
         seeds.push(b"\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0f\xcb\0\x71\x09\xc0\0\x02\x01\x12\x67\x01\xbb\x04\0\0\x16\x03".to_vec());
         seeds
     },
-    words: &["PROXY ", "TCP4 ", "TCP6 ", "UNKNOWN", "\r\n", "\r\n\r\n\0\r\nQUIT\n", "\x21", "\x20", "\x11", "\0\x0c", "65535"],
+    dictionary: &["PROXY ", "TCP4 ", "TCP6 ", "UNKNOWN", "\r\n", "\r\n\r\n\0\r\nQUIT\n", "\x21", "\x20", "\x11", "\0\x0c", "65535"],
     rounds: 20_000,
 };
 

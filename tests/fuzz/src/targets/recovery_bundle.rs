@@ -15,7 +15,7 @@ pub const TARGET: Target = Target {
     name: "recovery_bundle",
     run: target,
     seeds,
-    words: &["woad-recovery-bundle-1", "\"format\":", "-----BEGIN CERTIFICATE-----", "-----END", "\\n", "\\u0000", "{", "[["],
+    dictionary: &["woad-recovery-bundle-1", "\"format\":", "-----BEGIN CERTIFICATE-----", "-----END", "\\n", "\\u0000", "{", "[["],
     rounds: 3000,
 };
 

@@ -17,7 +17,7 @@ pub const TARGET: Target = Target {
         "http://127.0.0.1:80/\nhttp://127.0.0.1/",
         "com.example.app:/cb\ncom.example.app:/cb/",
     ]),
-    words: &["http://127.0.0.1", "http://[::1]", ":8080", ":080", ":0", "@", "/", "?", "#", "\\", "%2f", "evil.example", "https://", "\n", ":65536", "..", "/cb"],
+    dictionary: &["http://127.0.0.1", "http://[::1]", ":8080", ":080", ":0", "@", "/", "?", "#", "\\", "%2f", "evil.example", "https://", "\n", ":65536", "..", "/cb"],
     rounds: 20_000,
 };
 

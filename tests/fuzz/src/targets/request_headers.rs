@@ -12,7 +12,7 @@ pub const TARGET: Target = Target {
     name: "request_headers",
     run: target,
     seeds: || crate::text_seeds(&["application/json; charset=utf-8\nidentity\nkey-1", "application/scim+json\n\nk", "application/x-www-form-urlencoded;charset=\"UTF-8\"; x=y\ngzip\n"]),
-    words: &["application/json", "application/scim+json", ";", "charset=", "utf-8", "utf-7", "\"", ",", "identity", "\n", " "],
+    dictionary: &["application/json", "application/scim+json", ";", "charset=", "utf-8", "utf-7", "\"", ",", "identity", "\n", " "],
     rounds: 20_000,
 };
 

@@ -14,7 +14,7 @@ pub const TARGET: Target = Target {
     name: "revocation_list",
     run: target,
     seeds: || vec![crl_der()],
-    words: &["\u{6}\u{3}U\u{1d}\u{1c}", "\u{6}\u{3}U\u{1d}\u{1b}", "0\u{0}"],
+    dictionary: &["\u{6}\u{3}U\u{1d}\u{1c}", "\u{6}\u{3}U\u{1d}\u{1b}", "0\u{0}"],
     rounds: 10_000,
 };
 
@@ -29,6 +29,6 @@ pub fn target(data: &[u8]) {
         let crl = crl_der();
         // Everything except the trailing algorithm and signature.
         let signed = &crl[4..7 + usize::from(crl[6])];
-        assert!(count == 1 && data.windows(signed.len()).any(|part| part == signed), "a list that nobody signed");
+        assert!(count == 1 && data.windows(signed.len()).any(|part| part == signed), "an unsigned list was accepted");
     }
 }

@@ -9,7 +9,7 @@ use raft_store_core::{AttemptId, Key, Read, Revision, Keyspace, Table, TableId, 
 use crate::Target;
 
 /// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "rewritten_row", run: target, seeds, words: &[], rounds: 15_000 };
+pub const TARGET: Target = Target { name: "rewritten_row", run: target, seeds, dictionary: &[], rounds: 15_000 };
 
 #[derive(Clone, PartialEq, Message)]
 struct NestedMessage {

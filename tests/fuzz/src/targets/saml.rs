@@ -22,7 +22,7 @@ pub const TARGET: Target = Target {
     name: "saml",
     run: target,
     seeds: || crate::text_seeds(&[SP_METADATA, IDP_METADATA, AUTHN_REQUEST]),
-    words: &["<", "</", "/>", "\"", " xmlns:a=\"b\"", " xmlns=\"\"", "a:", "&#x", "&lt;", "<!--", "-->", "<![CDATA[", "]]>", "<?", "?>", "<!DOCTYPE"],
+    dictionary: &["<", "</", "/>", "\"", " xmlns:a=\"b\"", " xmlns=\"\"", "a:", "&#x", "&lt;", "<!--", "-->", "<![CDATA[", "]]>", "<?", "?>", "<!DOCTYPE"],
     rounds: 3_000,
 };
 

@@ -11,7 +11,7 @@ pub const TARGET: Target = Target {
     name: "scim_conditions",
     run: target,
     seeds: || crate::text_seeds(&["W/\"42\"\n", "\n\"42\", W/\"7\"", "*\n*", ", ,\"42\"\nW/\"\""]),
-    words: &["W/", "\"", "42", "*", ",", " ", "\n", "w/"],
+    dictionary: &["W/", "\"", "42", "*", ",", " ", "\n", "w/"],
     rounds: 20_000,
 };
 

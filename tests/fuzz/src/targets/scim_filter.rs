@@ -19,7 +19,7 @@ pub const TARGET: Target = Target {
         "not (not (not (userName pr)))",
         r#"urn:indigo-dc:scim:schemas:IndigoUser:sshKeys.fingerprint eq "a""#,
     ]),
-    words: &["(", ")", "[", "]", "not (", " and ", " or ", "((((((((", "emails[", "\"", "\\u0000", "\\ud800", " eq ", " pr", "userName", "true", "null", "1e999", "password", "members", "$ref", "."],
+    dictionary: &["(", ")", "[", "]", "not (", " and ", " or ", "((((((((", "emails[", "\"", "\\u0000", "\\ud800", " eq ", " pr", "userName", "true", "null", "1e999", "password", "members", "$ref", "."],
     rounds: 6000,
 };
 

@@ -11,7 +11,7 @@ pub const TARGET: Target = Target {
     name: "scim_patch",
     run: target,
     seeds,
-    words: &[
+    dictionary: &[
         "\"op\":\"add\",", "\"op\":\"remove\",", "\"op\":\"replace\",", "\"path\":\"emails[type eq \\\"work\\\"].value\",", "\"path\":\"members\",", "\"value\":", "null", "[]", "{}",
         "emails[", "]", ".value", "primary", "true", "urn:indigo-dc:scim:schemas:IndigoUser", "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User:manager", "roles[primary eq \\\"True\\\"].value", "userName", "name.givenName", "},{", "password", "\\u0000",
     ],

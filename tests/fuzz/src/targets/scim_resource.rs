@@ -10,7 +10,7 @@ pub const TARGET: Target = Target {
     name: "scim_resource",
     run: target,
     seeds,
-    words: &["\"schemas\":[", "\"userName\":\"", "\"emails\":[{", "\"EMAILS\":", "null", "[[[[[[[[", "{\"a\":{\"a\":", "\\ud800", "1e999", "\"active\":\"True\"", "\"password\":", "\"id\":", "urn:indigo-dc:scim:schemas:IndigoUser", "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User", "\"manager\":", "\"roles\":[\"", "\u{feff}", "\u{0}"],
+    dictionary: &["\"schemas\":[", "\"userName\":\"", "\"emails\":[{", "\"EMAILS\":", "null", "[[[[[[[[", "{\"a\":{\"a\":", "\\ud800", "1e999", "\"active\":\"True\"", "\"password\":", "\"id\":", "urn:indigo-dc:scim:schemas:IndigoUser", "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User", "\"manager\":", "\"roles\":[\"", "\u{feff}", "\u{0}"],
     rounds: 8000,
 };
 

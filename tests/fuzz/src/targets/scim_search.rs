@@ -10,7 +10,7 @@ pub const TARGET: Target = Target {
     name: "scim_search",
     run: target,
     seeds,
-    words: &["\"cursor\":\"", "\"count\":", "-1", "1e5", "99999999999999999999", "\"filter\":\"", "\"sortOrder\":\"descending\"", "\"attributes\":[", "null", "eyJ0IjowLCJpIjoi"],
+    dictionary: &["\"cursor\":\"", "\"count\":", "-1", "1e5", "99999999999999999999", "\"filter\":\"", "\"sortOrder\":\"descending\"", "\"attributes\":[", "null", "eyJ0IjowLCJpIjoi"],
     rounds: 8000,
 };
 

@@ -9,7 +9,7 @@ pub const TARGET: Target = Target {
     name: "scopes",
     run: target,
     seeds: || crate::text_seeds(&["openid profile\nopenid", "storage.read:/ wlcg.groups\nstorage.read:/a/b wlcg.groups:/cms/x", "iam:admin.read scim:read offline_access\nscim:read", "a b c a"]),
-    words: &[" ", "\n", "storage.read:/", "storage.modify:/a", "wlcg.groups:/", "wlcg.groups", "/..", "%2e", ";", "openid", "iam:admin."],
+    dictionary: &[" ", "\n", "storage.read:/", "storage.modify:/a", "wlcg.groups:/", "wlcg.groups", "/..", "%2e", ";", "openid", "iam:admin."],
     rounds: 10_000,
 };
 

@@ -17,7 +17,7 @@ pub const TARGET: Target = Target {
     name: "sealed_request",
     run: target,
     seeds,
-    words: &["wr1.", "=", "-", "_"],
+    dictionary: &["wr1.", "=", "-", "_"],
     rounds: 8000,
 };
 

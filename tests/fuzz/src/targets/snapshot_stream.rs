@@ -10,7 +10,7 @@ use super::peer_message::{log_id, sample_log_records};
 use crate::Target;
 
 /// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "snapshot_stream", run: target, seeds, words: &[], rounds: 400 };
+pub const TARGET: Target = Target { name: "snapshot_stream", run: target, seeds, dictionary: &[], rounds: 400 };
 
 /// The maximum number of parts in one input.
 const MAX_PARTS: usize = 32;
@@ -67,7 +67,8 @@ fn seeds() -> Vec<Vec<u8>> {
     twice.insert(2, twice[1].clone());
     let mut without = valid_parts();
     without.remove(1);
-    let mut seeds: Vec<Vec<u8>> = [valid_parts(), swapped, twice, without].into_iter().map(|parts| encode_input(parts, 1)).collect();
+    let mut seeds: Vec<Vec<u8>> =
+        [valid_parts(), swapped, twice, without].into_iter().map(|parts| encode_input(parts, 1)).collect();
     seeds.push(encode_input(valid_parts(), 0));
     seeds
 }
@@ -83,7 +84,8 @@ fn is_complete(parts: &[Part]) -> bool {
     let has_meta_value = |name: &str, value: Option<Vec<u8>>| {
         let key = layout::meta_key(name);
         value.is_none_or(|value| {
-            runs.iter().any(|run| run.family == 1 && run.pairs.iter().any(|pair| pair.key == key && pair.value == value))
+            runs.iter()
+                .any(|run| run.family == 1 && run.pairs.iter().any(|pair| pair.key == key && pair.value == value))
         })
     };
     runs.iter().all(|run| (1..=2).contains(&run.family) && !run.pairs.is_empty() && run.crc32c == run_checksum(run))
@@ -109,7 +111,7 @@ pub fn target(data: &[u8]) {
         fix_checksums(&mut parts);
     }
     thread_local! {
-        static TEMP_DIR: tempfile::TempDir = tempfile::tempdir().expect("a folder for files");
+        static TEMP_DIR: tempfile::TempDir = tempfile::tempdir().expect("a temporary directory");
     }
     let chunks = parts.iter().cloned().map(|part| SnapshotChunk { part: Some(part) });
     let result = TEMP_DIR.with(|dir| snapshot(dir.path(), chunks));
@@ -130,7 +132,8 @@ fn fix_checksums(parts: &mut [Part]) {
                 runs += 1;
             }
             Part::Trailer(trailer) => {
-                *trailer = SnapshotTrailer { pairs, runs, sha256: raft_store_core::audit::body_digest(&digest).to_vec() };
+                *trailer =
+                    SnapshotTrailer { pairs, runs, sha256: raft_store_core::audit::body_digest(&digest).to_vec() };
             }
             Part::Header(_) => {}
         }

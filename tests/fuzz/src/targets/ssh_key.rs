@@ -9,7 +9,7 @@ pub const TARGET: Target = Target {
     name: "ssh_key",
     run: target,
     seeds: || crate::text_seeds(&["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f ada@host", "ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4fAAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=", "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAAAgQ=="]),
-    words: &["ssh-rsa ", "ssh-ed25519 ", "sk-ssh-ed25519@openssh.com ", "AAAA", "////", "=", " ", "no-pty "],
+    dictionary: &["ssh-rsa ", "ssh-ed25519 ", "sk-ssh-ed25519@openssh.com ", "AAAA", "////", "=", " ", "no-pty "],
     rounds: 10_000,
 };
 

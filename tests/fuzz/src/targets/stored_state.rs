@@ -12,7 +12,7 @@ use crate::Target;
 use crate::script::InputScript;
 
 /// The fuzz target that runs [`target`] on each input.
-pub const TARGET: Target = Target { name: "stored_state", run: target, seeds, words: &["position", "log_id", "membership"], rounds: 8000 };
+pub const TARGET: Target = Target { name: "stored_state", run: target, seeds, dictionary: &["position", "log_id", "membership"], rounds: 8000 };
 
 fn seeds() -> Vec<Vec<u8>> {
     let mut replica = crate::replica::Replica::new();

@@ -10,7 +10,7 @@ pub const TARGET: Target = Target {
     name: "user_certificate",
     run: target,
     seeds: || vec![include_bytes!("../../fixtures/person.pem").to_vec(), include_bytes!("../../fixtures/node.der").to_vec(), sample_certificate_der()],
-    words: &["-----BEGIN CERTIFICATE-----\n", "-----END CERTIFICATE-----", "\n", "\u{6}\u{3}U\u{4}\u{3}"],
+    dictionary: &["-----BEGIN CERTIFICATE-----\n", "-----END CERTIFICATE-----", "\n", "\u{6}\u{3}U\u{4}\u{3}"],
     rounds: 6000,
 };
 

@@ -11,7 +11,7 @@ pub const TARGET: Target = Target {
     name: "user_name",
     run: target,
     seeds: || crate::text_seeds(&["ada", "Ada.Lovelace@example.org", "m\u{fc}ller", "\u{5d0}\u{5d1}", "\u{661}\u{662}", "\u{ff21}da", "\u{212b}ngstr\u{f6}m", "a b", "cms/production", "\u{3b1}\u{3b2}\u{3b3}"]),
-    words: &["\u{345}", "\u{3a3}", "\u{130}", "\u{1e9e}", "\u{200d}", "\u{202e}", "\u{fb01}", "\u{e0061}", "\u{301}", "\u{ac00}", "\u{1d400}", "\u{430}", " ", "/"],
+    dictionary: &["\u{345}", "\u{3a3}", "\u{130}", "\u{1e9e}", "\u{200d}", "\u{202e}", "\u{fb01}", "\u{e0061}", "\u{301}", "\u{ac00}", "\u{1d400}", "\u{430}", " ", "/"],
     rounds: 5000,
 };
 

@@ -14,7 +14,7 @@ pub const TARGET: Target = Target {
         "<?xml version=\"1.0\" encoding=\"US-ASCII\"?><voms><command>B/lab/a:x</command><command>N</command><order>/lab</order><base64>1</base64><version>4</version><lifetime>1</lifetime></voms>",
         "POST /voms/lab/services/VOMSCompatibility HTTP/1.1\r\nContent-Length: 58\r\n\r\n<E><Body><getGridmapUsers><a>/lab</a></getGridmapUsers></Body></E>",
     ]),
-    words: &["\n\n", "\r\n\r\n", "</voms>", "<command>", "</command>", "&lt;", "&#60;", "<![CDATA[", "<!DOCTYPE", "%2F", "/Role=", "Content-Length: ", "0"],
+    dictionary: &["\n\n", "\r\n\r\n", "</voms>", "<command>", "</command>", "&lt;", "&#60;", "<![CDATA[", "<!DOCTYPE", "%2F", "/Role=", "Content-Length: ", "0"],
     rounds: 10_000,
 };
 

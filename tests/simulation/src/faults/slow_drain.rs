@@ -84,7 +84,7 @@ impl FaultInjector {
         if let Some(SlowDrain { leader, sockets, links, .. }) = self.slow_drain.take() {
             self.scheduled.extend(
                 [ScheduledAction::Repair(links), ScheduledAction::Shaping(sockets), ScheduledAction::ReadOnly(leader)]
-                    .map(|it| (until, it)),
+                    .map(|scheduled_action| (until, scheduled_action)),
             );
         }
     }

@@ -210,11 +210,11 @@ async fn manage_clients(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
     dashboard.call((class, 201), "POST", &owner, RequestBody::Empty).await?;
     let owners = dashboard.get(class, &format!("{item}/owners?startIndex=1&count=10")).await?;
     ensure!(owners["totalResults"] == 1 && owners["Resources"][0]["id"] == user.id.as_str(), "{owners}");
-    let own = "api/account/client/AccountClientController";
+    let account_controller = "api/account/client/AccountClientController";
     let search = "api/client/search/SearchClientController";
     for (class, path) in [
-        (own, format!("/iam/account/{}/clients?count=10&startIndex=1", user.id)),
-        (own, "/iam/account/me/clients?count=10&startIndex=1".to_owned()),
+        (account_controller, format!("/iam/account/{}/clients?count=10&startIndex=1", user.id)),
+        (account_controller, "/iam/account/me/clients?count=10&startIndex=1".to_owned()),
         (search, "/iam/api/search/clients?count=10&startIndex=1&searchType=name&search=analysis".to_owned()),
     ] {
         let page = dashboard.get(class, &path).await?;

@@ -162,7 +162,7 @@ async fn voms_importer_can_run_twice() -> Result<()> {
         let last = latest_event_number(&importer, "group.add_member").await?;
         if is_rerun {
             ensure!(before == now, "the second run changed {before:?} to {now:?}");
-            ensure!(last == joined && last.is_u64(), "somebody joined again: event {last}, not {joined}");
+            ensure!(last == joined && last.is_u64(), "a user joined again: event {last}, not {joined}");
         }
         (before, joined) = (now, last);
     }

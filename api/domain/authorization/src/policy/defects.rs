@@ -77,7 +77,7 @@ pub(super) fn find_unknown_entities(
     let (mut checked, mut defects) = (BTreeSet::new(), Vec::new());
     for literal in entity_literals(file, text)
         .into_iter()
-        .filter(|one| file.ends_with(POLICY_EXTENSION) && kinds.contains(&one.kind))
+        .filter(|item| file.ends_with(POLICY_EXTENSION) && kinds.contains(&item.kind))
     {
         let (kind, id) = (literal.kind, literal.id);
         if defects.len() == MAX_REPORTED || !checked.insert((kind, id.clone())) {

@@ -176,7 +176,7 @@ impl PolicyEngine {
     }
 
     fn parse_parents(&self, resource: &PolicyResource, aliases: &UserAliases) -> Option<Vec<EntityUid>> {
-        let Some(given) = resource.properties.get(PARENTS).filter(|given| !given.is_null()) else {
+        let Some(given) = resource.properties.get(PARENTS).filter(|item| !item.is_null()) else {
             return Some(Vec::new());
         };
         let parent = |item: &Value| {

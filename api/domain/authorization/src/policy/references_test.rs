@@ -65,8 +65,8 @@ fn a_ban_follows_its_group_through_a_rename_and_a_rollback() {
     fixture.join(BEN, fixture.create_group(2, "guests", None));
     let reasons = || ["mira", "ben"].map(|user| fixture.denial_reason(user, &json!({})));
     assert_eq!(reasons(), [json!("forbidden"), Value::Null]);
-    let shown = fixture.read(|view| PolicySetFiles::read(view, &vo(), "wiki", None, &root())).unwrap();
-    assert_eq!(shown.files["wiki.cedar"], ban.replacen("guests", r#"the \"visitors\""#, 1));
+    let files = fixture.read(|view| PolicySetFiles::read(view, &vo(), "wiki", None, &root())).unwrap();
+    assert_eq!(files.files["wiki.cedar"], ban.replacen("guests", r#"the \"visitors\""#, 1));
     assert_eq!(fixture.apply_change(&build_change(&[("more.cedar", PERMIT_ALL)]), &root()), Ok(2));
     assert_eq!(
         fixture.apply_change(&PolicyChange { from_version: Some(1), ..PolicyChange::default() }, &root()),

@@ -195,8 +195,8 @@ fn policy_strategy() -> impl Strategy<Value = (&'static str, [&'static str; 3])>
     let actions = &["action", "action == Action::\"read\"", "action in [Action::\"read\", Action::\"edit\"]"];
     let resources =
         &["resource", "resource == Page::\"home\"", "resource == Page::\"other\"", "resource in Folder::\"f\""];
-    let one = |all: &'static [&'static str]| prop::sample::select(all);
-    (one(&["permit", "permit", "forbid"]), [one(principals), one(actions), one(resources)])
+    let one_of = |all: &'static [&'static str]| prop::sample::select(all);
+    (one_of(&["permit", "permit", "forbid"]), [one_of(principals), one_of(actions), one_of(resources)])
 }
 
 proptest! {

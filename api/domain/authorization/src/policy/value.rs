@@ -82,11 +82,11 @@ impl SchemaType {
 /// member with the wrong type.
 pub(super) fn convert_attributes<'a>(
     shape: &'a RecordShape,
-    given: &Map<String, Value>,
+    object: &Map<String, Value>,
     aliases: &UserAliases,
 ) -> Result<Vec<(String, RestrictedExpression)>, &'a str> {
     let present =
-        shape.iter().filter_map(|(name, kind)| Some((name, kind, given.get(name).filter(|value| !value.is_null())?)));
+        shape.iter().filter_map(|(name, kind)| Some((name, kind, object.get(name).filter(|value| !value.is_null())?)));
     present
         .map(|(name, kind, value)| Ok((name.clone(), kind.convert_json(value, aliases).ok_or(name.as_str())?)))
         .collect()

@@ -37,9 +37,9 @@ impl AccessFilter {
         is_past: bool,
     ) -> AuthorizationResult<Self> {
         let names = ["user", "group", "application", "role", "scope"];
-        let given: Vec<(&str, &str)> =
+        let filters: Vec<(&str, &str)> =
             names.into_iter().filter_map(|name| Some((name, parameters.get(name)?))).collect();
-        Ok(match given.as_slice() {
+        Ok(match filters.as_slice() {
             [("user", text)] => Self::User(
                 UserId::parse(text)
                     .ok()

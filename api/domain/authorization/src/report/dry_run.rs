@@ -63,7 +63,7 @@ pub struct PolicySimulation {
 impl PolicySimulation {
     /// Prepares the simulation. If no requests are given, it uses those of the test cases and those derived from the
     /// scopes of the changed policies. This is slow: do not call it on a thread that serves requests.
-    pub fn new(validated: ValidatedPolicyChange, given: &[EvaluationRequest]) -> Result<Self, AuthorizationError> {
+    pub fn new(validated: ValidatedPolicyChange, supplied: &[EvaluationRequest]) -> Result<Self, AuthorizationError> {
         let (before, after, mut requests) = (validated.before.compile()?, validated.engine, Vec::new());
         let derive_requests = || {
             [
@@ -73,7 +73,7 @@ impl PolicySimulation {
             ]
             .concat()
         };
-        for request in if given.is_empty() { derive_requests() } else { given.to_vec() } {
+        for request in if supplied.is_empty() { derive_requests() } else { supplied.to_vec() } {
             if !requests.contains(&request) {
                 requests.push(request);
             }

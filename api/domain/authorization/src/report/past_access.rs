@@ -40,8 +40,8 @@ const fn is_active_at(validity: MembershipPeriod, at: u64) -> bool {
     validity.starts_ms <= at && (validity.ends_ms == 0 || at < validity.ends_ms)
 }
 
-fn earliest_end(one: u64, other: u64) -> u64 {
-    [one, other].into_iter().filter(|end| *end != 0).min().unwrap_or_default()
+fn earliest_end(value: u64, other: u64) -> u64 {
+    [value, other].into_iter().filter(|end| *end != 0).min().unwrap_or_default()
 }
 
 impl ReplayedState {

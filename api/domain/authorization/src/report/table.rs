@@ -49,7 +49,7 @@ pub struct RunningReport {
 
 impl std::fmt::Debug for RunningReport {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Report").field("columns", &self.table.columns).finish_non_exhaustive()
+        f.debug_struct("RunningReport").field("columns", &self.table.columns).finish_non_exhaustive()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Read as _, View};
+use raft_store_core::{DAY_MS, Read as _, View};
 use woad_identity::client::{self, Clients};
 use woad_identity::last_use::{self, TimestampKey};
 use woad_identity::stats::{self, ClientStats, DailyStats};
@@ -11,7 +11,7 @@ use woad_identity::{ClientId, domain};
 use super::parameters::ReportParameters;
 use super::table::{ReportColumns, ReportStep, scan_records, scan_users, user_cells};
 use crate::error::{AuthorizationError, AuthorizationResult};
-use crate::time::{DAY_MS, format_day, format_timestamp};
+use crate::time::{format_day, format_timestamp};
 
 /// The number of days for which statistics are kept.
 const MAX_DAYS: u32 = 400;

@@ -1,7 +1,7 @@
 //! The report on settings, scope policies, clients and users that are less secure than they could be, each with its
 //! remedy.
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, Timestamp, View};
+use raft_store_core::{AbortError, DAY_MS, Read as _, StoredRecord, Timestamp, View};
 use url::{Host, Url};
 use woad_identity::client::{Client, Clients, GrantType, has_unknown_role_audience};
 use woad_identity::policy::RealmPolicies;
@@ -12,7 +12,6 @@ use woad_identity::{RealmId, access, domain, identity_source};
 
 use super::table::{ReportColumns, ReportRow, ReportStep, scan_records, scan_users};
 use crate::policy::list_ineffective_policies;
-use crate::time::DAY_MS;
 
 /// The maximum access token lifetime that the WLCG profile allows, in seconds.
 const LONG_TOKEN_SECONDS: u32 = 6 * 3600;
@@ -83,7 +82,7 @@ pub const WEAKNESSES: [(&str, &str, &str); 15] = [
     (
         "local-password",
         "The user has a local password, which bypasses their identity provider.",
-        "Remove the password at /scim/v2/Users, or allow it: woadctl idm update --local-passwords true.",
+        "Remove the password at /scim/v2/Users, or allow it: woadctl source update --local-passwords true.",
     ),
 ];
 

@@ -1,6 +1,6 @@
 //! Creates and lists access reviews.
 
-use raft_store_core::{ClusterLevel, EvaluatedTx, Read, StoredRecord, Tx, View};
+use raft_store_core::{ClusterLevel, DAY_MS, EvaluatedTx, Read, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -10,7 +10,6 @@ use woad_identity::{Caller, GroupId, RealmId, domain, text};
 
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
-use crate::time::DAY_MS;
 
 const MAX_REVIEWS: usize = 1_000;
 const MAX_NAME: usize = 100;

@@ -1,6 +1,6 @@
 //! Extends and cancels access reviews, and approves the revocations of a held review.
 
-use raft_store_core::{ClusterLevel, Read as _, Tx};
+use raft_store_core::{ClusterLevel, DAY_MS, Read as _, Tx};
 use serde_json::{Value, json};
 use woad_identity::access::Permission;
 use woad_identity::review::{AccessReview, AccessReviews};
@@ -9,7 +9,6 @@ use woad_identity::{Caller, RealmId, domain};
 use super::campaign::MAX_DAYS;
 use crate::error::{AuthorizationError, AuthorizationResult};
 use crate::find;
-use crate::time::DAY_MS;
 
 /// Changes an access review that is not closed, as an administrator. `edit` returns the details of the audit event.
 fn update_review(

@@ -5,14 +5,13 @@ use std::time::Duration;
 use RoleHolder::User;
 use raft_store_core::apply::ApplyPosition;
 use raft_store_core::memory::PlainSealer;
-use raft_store_core::{Batch, ClusterLevel, Kv as _, Timestamp, Tx, View};
+use raft_store_core::{Batch, ClusterLevel, DAY_MS, Kv as _, Timestamp, Tx, View};
 use woad_identity::review::{AccessReviews, ReviewItems};
 use woad_identity::role::RoleHolder;
 use woad_identity::{Caller, UserId, domain, group};
 
 use super::*;
 use crate::testing::{ADA, BEN, DENIED, Fixture, MIRA, assert_rejected, cells, gid, hour, root, vo};
-use crate::time::DAY_MS;
 
 impl Fixture {
     fn create_review(&self, application: Option<&str>, group: Option<&str>) {

@@ -27,14 +27,14 @@ fn role_is_held_directly_by_group_or_by_inclusion_and_only_while_valid() {
     fixture.grant_role("staff", Group(testing::gid(1)));
     assert_eq!(fixture.roles_of("mira"), ["batch/submit", "staff", "wiki/editor", "wiki/reader"]);
 
-    let span = MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) };
-    fixture.run(|tx| grant(tx, &vo(), (&parse_name("wiki/reader")?, User(BEN)), span, &root())).unwrap();
+    let period = MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) };
+    fixture.run(|tx| grant(tx, &vo(), (&parse_name("wiki/reader")?, User(BEN)), period, &root())).unwrap();
     for expected in [0, 1, 0] {
         assert_eq!(fixture.roles_of("ben").len(), expected);
         fixture.advance_time(Duration::from_secs(3600));
     }
     assert_rejected(
-        fixture.run(|tx| grant(tx, &vo(), (&parse_name("staff")?, User(BEN)), span, &root())),
+        fixture.run(|tx| grant(tx, &vo(), (&parse_name("staff")?, User(BEN)), period, &root())),
         "has already ended",
     );
     assert_rejected(fixture.define_role_as("wiki/reader", &["editor"], false, &root()), "cycle");

@@ -40,10 +40,10 @@ fn send_notice(
     let link = email::absolute_url(&realm.row, PAGE_PATH);
     let (kind, values) = match notice {
         AupNotice::SignatureRequired { by_ms } => {
-            (EmailKind::RulesToSign, json!({ "by": by_ms.map(format_last_full_day), "link": link }))
+            (EmailKind::AupSignatureRequired, json!({ "by": by_ms.map(format_last_full_day), "link": link }))
         }
         AupNotice::SignatureExpiry { at_ms } => {
-            (EmailKind::RulesSignatureEnds, json!({ "ends": at_ms.map(format_last_full_day), "link": link }))
+            (EmailKind::AupSignatureExpiring, json!({ "ends": at_ms.map(format_last_full_day), "link": link }))
         }
     };
     let topic = format!("rules {}", user.key.1);

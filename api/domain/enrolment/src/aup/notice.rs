@@ -1,9 +1,8 @@
 //! Determines when a user is notified about the AUP, and of what.
 
+use raft_store_core::DAY_MS;
 use woad_identity::aup::AcceptableUsePolicy;
 use woad_identity::user::User;
-
-use crate::dates::DAY_MS;
 
 /// A notice to a user about the AUP. A time of `None` means that the deadline has passed and the user is blocked until
 /// they sign.

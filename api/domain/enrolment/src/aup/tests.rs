@@ -1,8 +1,8 @@
 //! Tests for which users are notified about the AUP, and how often.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
+use raft_store_core::DAY;
 use raft_store_core::Read as _;
 use woad_identity::aup::{self, AupPatch};
 use woad_identity::outbox::{self, MessageKind, MessageState};
@@ -13,7 +13,6 @@ use woad_test_realm::{ANNA, NOW_MS, TestRealm, vo};
 
 use super::*;
 
-const DAY: Duration = Duration::from_secs(86_400);
 const BEN: UserId = UserId([2; 16]);
 const ROBOT: UserId = UserId([3; 16]);
 
@@ -59,7 +58,7 @@ fn queued_emails(fixture: &TestRealm) -> BTreeMap<String, String> {
     };
     let all = fixture.memory.with_view(list).unwrap();
     let found: BTreeMap<_, _> = all.iter().map(|email| (email.row.to.clone(), email.row.about.clone())).collect();
-    assert_eq!(found.len(), all.len(), "one a person");
+    assert_eq!(found.len(), all.len(), "one per user");
     found
 }
 

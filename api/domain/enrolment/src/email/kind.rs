@@ -25,37 +25,37 @@ impl TemplateVariable {
 }
 
 macro_rules! email_kinds {
-    ($($(#[doc = $when:tt])+ $letter:ident $name:literal $({ $($value:literal: $sample:expr),+ $(,)? })?,)+) => {
+    ($($(#[doc = $description:tt])+ $kind:ident $name:literal $({ $($value:literal: $sample:expr),+ $(,)? })?,)+) => {
         /// A kind of email.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum EmailKind {
-            $($(#[doc = $when])+ $letter,)+
+            $($(#[doc = $description])+ $kind,)+
         }
 
         impl EmailKind {
             /// All kinds, in display order.
-            pub const ALL: &[Self] = &[$(Self::$letter),+];
+            pub const ALL: &[Self] = &[$(Self::$kind),+];
 
-            /// Returns the name used in the outbox, in `woadctl letter` and for the template files.
+            /// Returns the name used in the outbox, in `woadctl email-template` and for the template files.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self {
-                    $(Self::$letter => $name,)+
+                    $(Self::$kind => $name,)+
                 }
             }
 
             /// Returns a sentence that describes when the email is sent.
             #[must_use]
-            pub fn when(self) -> &'static str {
+            pub fn description(self) -> &'static str {
                 match self {
-                    $(Self::$letter => concat!($($when),+).trim(),)+
+                    $(Self::$kind => concat!($($description),+).trim(),)+
                 }
             }
 
             /// Returns the built-in templates by language.
-            pub(super) const fn texts(self) -> [(&'static str, &'static str); 4] {
+            pub(super) const fn built_in_templates(self) -> [(&'static str, &'static str); 4] {
                 match self {
-                    $(Self::$letter => [
+                    $(Self::$kind => [
                         ("en", include_str!(concat!("../../letters/en/", $name, ".txt"))),
                         ("de", include_str!(concat!("../../letters/de/", $name, ".txt"))),
                         ("fr", include_str!(concat!("../../letters/fr/", $name, ".txt"))),
@@ -66,9 +66,9 @@ macro_rules! email_kinds {
 
             /// Returns the variables that the templates can use, besides `organisation` and `name`.
             #[must_use]
-            pub fn samples(self) -> Vec<TemplateVariable> {
+            pub fn variables(self) -> Vec<TemplateVariable> {
                 let all: Vec<(&'static str, Value)> = match self {
-                    $(Self::$letter => vec![$($(($value, json!($sample))),+)?],)+
+                    $(Self::$kind => vec![$($(($value, json!($sample))),+)?],)+
                 };
                 all.into_iter().map(TemplateVariable::from_pair).collect()
             }
@@ -114,12 +114,12 @@ email_kinds! {
     /// An account was signed in to from a browser that had not been used for it before.
     NewBrowser "new-browser" { "user": "mira", "link": "https://iam.example.org/account" },
     /// A user wants to use this email address for their account, and must confirm it.
-    AddressConfirm "address-confirm" {
+    EmailConfirm "address-confirm" {
         "link": "https://iam.example.org/account/email/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",
         "hours": 24,
     },
     /// An account's email address was changed; sent to the previous address.
-    AddressChanged "address-changed" { "user": "mira", "help?": "help@example.org" },
+    EmailChanged "address-changed" { "user": "mira", "help?": "help@example.org" },
     /// An administrator created an account for a user who has no password yet.
     AccountCreated "account-created" { "user": "mira", "link": SAMPLE_LINK, "days": 7 },
     /// An account was suspended.
@@ -136,7 +136,7 @@ email_kinds! {
         "days": 7,
     },
     /// A registration request was submitted with the email address of an existing member.
-    RegistrationKnown "registration-known" {
+    RegistrationExistingUser "registration-known" {
         "user": "mira",
         "link": "https://iam.example.org/login",
         "help?": "help@example.org",
@@ -145,7 +145,7 @@ email_kinds! {
     /// password.
     RegistrationApproved "registration-approved" { "user": "mira", "link?": SAMPLE_LINK, "days": 7 },
     /// A registration request was rejected.
-    RegistrationRefused "registration-refused" { "reason?": "Please apply with the address of your institute." },
+    RegistrationRejected "registration-refused" { "reason?": "Please apply with the address of your institute." },
     /// An applicant appears to be a member already, and is asked whether the account is theirs.
     RegistrationSimilar "registration-similar" {
         "link": "https://iam.example.org/register/confirm/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",
@@ -166,7 +166,7 @@ email_kinds! {
         "link": "https://iam.example.org/account",
     },
     /// A member's request to join a group was rejected.
-    GroupRefused "group-refused" {
+    GroupRejected "group-refused" {
         "group": "array/pulsars",
         "reason": "The group is for members of the shift crew.",
         "link": "https://iam.example.org/account/groups",
@@ -179,13 +179,13 @@ email_kinds! {
         "link": "https://iam.example.org/requests/groups",
     },
     /// A member's group membership expires soon.
-    MembershipEnds "membership-ends" {
+    MembershipExpiring "membership-ends" {
         "group": "array/pulsars",
         "until": "2027-01-31",
         "link": "https://iam.example.org/account",
     },
     /// Memberships in a group expire soon; sent to its managers at most once a week.
-    MembershipsEnd "memberships-end" {
+    GroupMembershipsExpiring "memberships-end" {
         "group": "array/pulsars",
         "count": 3,
         "people": ["Mira Vogt", "Bert Lund"],
@@ -212,11 +212,11 @@ email_kinds! {
     /// A member was approved to use an invitation that was sent to another address.
     InvitationAllowed "invitation-allowed" { "groups": ["array/pulsars"], "link": "https://iam.example.org/account" },
     /// A user must sign the acceptable use policy because it is new, has changed, or an administrator requires it.
-    RulesToSign "rules-to-sign" { "by?": "2027-01-31", "link": "https://iam.example.org/rules" },
+    AupSignatureRequired "rules-to-sign" { "by?": "2027-01-31", "link": "https://iam.example.org/rules" },
     /// A user's signature of the acceptable use policy expires soon or has expired.
-    RulesSignatureEnds "rules-signature-ends" { "ends?": "2027-01-31", "link": "https://iam.example.org/rules" },
+    AupSignatureExpiring "rules-signature-ends" { "ends?": "2027-01-31", "link": "https://iam.example.org/rules" },
     /// An account's end time is within two weeks.
-    AccountEnds "account-ends" { "user": "mira", "until": "2027-12-31", "help?": "help@example.org" },
+    AccountExpiring "account-ends" { "user": "mira", "until": "2027-12-31", "help?": "help@example.org" },
     /// An account's end time has passed, and its grace period has started.
     AccountInGrace "account-in-grace" { "user": "mira", "until": "2028-01-07", "help?": "help@example.org" },
     /// An account has not been used for a long time and will be suspended.
@@ -228,18 +228,18 @@ email_kinds! {
         "link": "https://iam.example.org/account",
     },
     /// An account has expired because its end time has passed or it was not used.
-    AccountEnded "account-ended" { "user": "mira", "unused": false, "kept?": "2028-02-06", "help?": "help@example.org" },
+    AccountExpired "account-ended" { "user": "mira", "unused": false, "kept?": "2028-02-06", "help?": "help@example.org" },
     /// An expired account was removed.
     AccountRemoved "account-removed" { "user": "mira" },
     /// A client has not been used for a long time and will be suspended; sent to its owners and contacts.
     ClientUnused "client-unused" { "client": "Data portal", "id": "data-portal", "days": 200, "until": "2028-01-14" },
     /// An unused client was suspended; sent to its owners and contacts.
-    ClientEnded "client-ended" { "client": "Data portal", "id": "data-portal", "kept?": "2028-02-06" },
+    ClientExpired "client-ended" { "client": "Data portal", "id": "data-portal", "kept?": "2028-02-06" },
     /// An event subscription was disabled after days of failures or at its endpoint's request; sent to administrators.
-    ReceiverOff "receiver-off" { "receiver": "crm", "answer": "503 Service Unavailable", "link": "https://iam.example.org/access/receivers" },
+    SubscriptionDisabled "receiver-off" { "receiver": "crm", "answer": "503 Service Unavailable", "link": "https://iam.example.org/access/receivers" },
     /// Many accounts or clients are due to be suspended or removed, and an administrator must approve; sent at most
     /// once a week.
-    EndsWaiting "ends-waiting" { "people": 300, "all": 1000, "clients": 0, "realm": "vo" },
+    ExpiriesPendingApproval "ends-waiting" { "people": 300, "all": 1000, "clients": 0, "realm": "vo" },
 }
 
 impl EmailKind {
@@ -252,7 +252,7 @@ impl EmailKind {
     /// Returns the example values as template variables. Optional variables are null unless `include_optional` is set.
     #[must_use]
     pub fn example_values(self, include_optional: bool) -> Map<String, Value> {
-        let variables = self.samples().into_iter();
+        let variables = self.variables().into_iter();
         variables
             .map(|variable| {
                 (

@@ -16,7 +16,7 @@ const FALLBACK_LANGUAGE: &str = "en";
 impl EmailKind {
     /// Returns the built-in template in this language.
     pub(super) fn built_in_template(self, language: &str) -> Option<&'static str> {
-        self.texts().into_iter().find_map(|(tag, template)| (tag == language).then_some(template))
+        self.built_in_templates().into_iter().find_map(|(tag, template)| (tag == language).then_some(template))
     }
 }
 

@@ -21,4 +21,4 @@ pub use send::{EmailRecipient, EmailRequest, absolute_url, full_name, send};
 
 pub(crate) use send::send_with_priority;
 pub use template::{MAX_SOURCE_BYTES, RenderedEmail, TemplateError};
-pub use woad_identity::email_rate_limit::try_acquire as may_cause_mail;
+pub use woad_identity::email_rate_limit::try_acquire as try_acquire_email_quota;

@@ -28,7 +28,7 @@ pub struct ResolvedTemplate {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EmailTemplateError {
     /// There is no such kind of email.
-    #[error("there is no email template {0:?}; woadctl letter list shows all of them")]
+    #[error("there is no email template {0:?}; woadctl email-template list shows all of them")]
     UnknownKind(String),
     /// The language code is invalid.
     #[error("the language must be a code of two or three letters, such as en or de")]
@@ -87,7 +87,7 @@ pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Vec<Re
     for kind in EmailKind::ALL {
         let overrides: Vec<_> = overrides.iter().filter(|template| template.key.1 == kind.name()).collect();
         let is_overridden = |language: &str| overrides.iter().any(|template| template.key.2 == language);
-        let built_in = kind.texts().into_iter().filter(|(language, _)| !is_overridden(language));
+        let built_in = kind.built_in_templates().into_iter().filter(|(language, _)| !is_overridden(language));
         templates.extend(built_in.map(|(language, source)| from_built_in(*kind, language, source)));
         templates.extend(overrides.iter().map(|template| from_override(*kind, template)));
     }

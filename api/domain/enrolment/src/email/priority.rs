@@ -14,21 +14,21 @@ impl EmailKind {
             Self::ForgottenPassword
             | Self::ExternalSignIn
             | Self::FactorConfirm
-            | Self::AddressConfirm
-            | Self::AddressChanged
+            | Self::EmailConfirm
+            | Self::EmailChanged
             | Self::AccountCreated
             | Self::RegistrationConfirm
-            | Self::RegistrationKnown
+            | Self::RegistrationExistingUser
             | Self::RegistrationApproved
-            | Self::RegistrationRefused
+            | Self::RegistrationRejected
             | Self::RegistrationSimilar
             | Self::GroupApproved
-            | Self::GroupRefused
+            | Self::GroupRejected
             | Self::Invitation
             | Self::InvitationClaimed
             | Self::InvitationAllowed
-            | Self::ReceiverOff
-            | Self::EndsWaiting => Priority::Urgent,
+            | Self::SubscriptionDisabled
+            | Self::ExpiriesPendingApproval => Priority::Urgent,
             Self::PasswordChanged
             | Self::FactorsChanged
             | Self::NewBrowser
@@ -39,16 +39,16 @@ impl EmailKind {
             | Self::RequestsWaiting => Priority::Notice,
             Self::AccountInGrace
             | Self::AccountUnused
-            | Self::AccountEnded
+            | Self::AccountExpired
             | Self::AccountRemoved
             | Self::ClientUnused
-            | Self::ClientEnded => Priority::Lifecycle,
+            | Self::ClientExpired => Priority::Lifecycle,
             Self::GroupRequestsOld
-            | Self::MembershipEnds
-            | Self::MembershipsEnd
-            | Self::RulesToSign
-            | Self::RulesSignatureEnds
-            | Self::AccountEnds => Priority::Bulk,
+            | Self::MembershipExpiring
+            | Self::GroupMembershipsExpiring
+            | Self::AupSignatureRequired
+            | Self::AupSignatureExpiring
+            | Self::AccountExpiring => Priority::Bulk,
         }
     }
 }

@@ -114,7 +114,7 @@ pub(super) fn complete_variables(
     values: &Value,
 ) -> Map<String, Value> {
     let mut variables: Map<String, Value> = kind
-        .samples()
+        .variables()
         .into_iter()
         .filter(|variable| variable.optional)
         .map(|variable| (variable.name.to_owned(), Value::Null))

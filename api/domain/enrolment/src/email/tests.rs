@@ -55,14 +55,14 @@ fn every_email_renders_in_every_language() {
     let fixture = new_fixture();
     let realm = fixture.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap();
     for kind in EmailKind::ALL {
-        assert!(kind.when().ends_with('.'), "{kind:?}");
+        assert!(kind.description().ends_with('.'), "{kind:?}");
         // An invitation may have no groups.
         let mut minimal = kind.example_values(false);
         if let Some(groups) = minimal.get_mut("groups") {
             *groups = json!([]);
         }
         let minimal = complete_variables(*kind, &realm, "", &minimal.into());
-        for (language, source) in kind.texts() {
+        for (language, source) in kind.built_in_templates() {
             let most = render_with_examples(&realm, *kind, source)
                 .unwrap_or_else(|error| panic!("{}, {language}, {error}", kind.name()));
             for written in [most, render(source, &minimal).unwrap()] {

@@ -103,7 +103,7 @@ fn notify_old_address(
     let Some(recipient) = old else { return Ok(Ok(())) };
     let help = Some(&realm.row.support_mail).filter(|help| !help.is_empty());
     let email_request = EmailRequest {
-        kind: EmailKind::AddressChanged,
+        kind: EmailKind::EmailChanged,
         recipient: &recipient,
         values: json!({ "user": before.row.user_name, "help": help }),
         topic: "",

@@ -11,7 +11,7 @@ use woad_identity::{ClassifiedError, ErrorClass, TxResult, domain, email_cursor}
 
 use super::link::{LINK_LIFETIME, PendingEmailChange};
 use super::{cursor_name, is_available};
-use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, may_cause_mail, send};
+use crate::email::{self, EmailKind, EmailRecipient, EmailRequest, send, try_acquire_email_quota};
 
 /// An error from requesting a change of email address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -74,7 +74,7 @@ pub fn request_change(
     }
     // Rate-limit by user as well, so that no user can email a hundred strangers in Woad's name.
     for limit_key in [user_id.to_string().as_str(), address] {
-        if !may_cause_mail(tx, &realm.key, limit_key, caller.ip())? {
+        if !try_acquire_email_quota(tx, &realm.key, limit_key, caller.ip())? {
             return reject(RequestEmailChangeError::RateLimited);
         }
     }
@@ -83,7 +83,7 @@ pub fn request_change(
     email_cursor::set(tx, &realm.key, &cursor_name(user_id), revision.0, Some(LINK_LIFETIME))?;
     let language = EmailRecipient::from_user(&stored.row).map(|recipient| recipient.language).unwrap_or_default();
     let email_request = EmailRequest {
-        kind: EmailKind::AddressConfirm,
+        kind: EmailKind::EmailConfirm,
         // Omit the name, because the address may be mistyped and belong to a third party.
         recipient: &EmailRecipient { address: address.to_owned(), name: String::new(), language },
         values: json!({

@@ -122,7 +122,7 @@ fn store(
     }
     let now = tx.now().0;
     let row = GroupRequest {
-        person: user_id.0.to_vec(),
+        user: user_id.0.to_vec(),
         group: group.0.to_vec(),
         state: GroupRequestState::Pending.stored(),
         notes,

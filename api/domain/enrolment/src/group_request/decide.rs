@@ -136,7 +136,7 @@ pub fn decide(
             row.reason = match normalise_multiline(reason, MAX_REASON) {
                 Ok(reason) if reason.is_empty() => return reject(DecideGroupRequestError::MissingReason),
                 Ok(reason) => reason,
-                Err(fault) => return reject(DecideGroupRequestError::InvalidReason(fault)),
+                Err(failure) => return reject(DecideGroupRequestError::InvalidReason(failure)),
             };
             "group_request.refuse"
         }
@@ -183,7 +183,7 @@ fn notify_requester(
         let until = (ends_ms != 0).then(|| format_last_day(ends_ms));
         (EmailKind::GroupApproved, json!({ "group": name, "until": until, "link": url("/account") }))
     } else {
-        (EmailKind::GroupRefused, json!({ "group": name, "reason": reason, "link": url("/account/groups") }))
+        (EmailKind::GroupRejected, json!({ "group": name, "reason": reason, "link": url("/account/groups") }))
     };
     let email_request = EmailRequest { kind: email_kind, recipient: &to, values, topic: "", valid_until: None };
     let _goes_on_without = email::send(tx, realm, &email_request, random)?;

@@ -1,8 +1,6 @@
 //! Tests for group membership requests, from creation to decision.
 
-use std::time::Duration;
-
-use raft_store_core::{PermissionDenial, StoreError, StoredRecord};
+use raft_store_core::{DAY, PermissionDenial, StoreError, StoredRecord};
 use woad_identity::access::Caller;
 use woad_identity::group_request::{GroupRequest, GroupRequestState, GroupRequests, list_pending};
 use woad_identity::outbox::{self, MessageContent, MessageKind, MessageState};
@@ -12,7 +10,6 @@ use woad_test_realm::vo;
 use super::testing::{ADA, CMS, Fixture, MAX, MIRA, PAT, PETRA, PROD, UNMANAGED};
 use super::*;
 
-const DAY: Duration = Duration::from_secs(86_400);
 const APPROVE: GroupRequestDecision = GroupRequestDecision::Approve { ends_ms: None };
 
 impl Fixture {
@@ -65,7 +62,7 @@ impl Fixture {
     }
 
     fn is_group_member(&self, user: UserId, group: GroupId) -> bool {
-        self.read_as_system(|seen| seen.membership(user, group)).is_some()
+        self.read_as_system(|item| item.membership(user, group)).is_some()
     }
 
     fn run_reminders(&self) -> usize {
@@ -119,8 +116,9 @@ fn rejected_user_is_told_the_reason_and_can_request_again() {
         .with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 1, &system))
         .unwrap()
         .remove(0);
-    let said = fixture.memory.with_view(|view| outbox::load_entry(view, &email.key, &system)).unwrap().unwrap().content;
-    assert!(matches!(said, Some(MessageContent::Email(email)) if email.text.contains("\nOnly the shift crew.\n")));
+    let entries =
+        fixture.memory.with_view(|view| outbox::load_entry(view, &email.key, &system)).unwrap().unwrap().content;
+    assert!(matches!(entries, Some(MessageContent::Email(email)) if email.text.contains("\nOnly the shift crew.\n")));
     assert!(fixture.request_membership(MIRA, CMS).is_ok());
 }
 
@@ -143,7 +141,7 @@ fn request_goes_to_the_managers_who_can_add_the_user() {
     fixture.set_user_active(PETRA, false);
     assert_eq!(approvers_of(id), [MAX], "the next one above");
     let free = fixture.request_membership(PAT, UNMANAGED).unwrap();
-    assert_eq!(approvers_of(free), [ADA], "nobody looks after it");
+    assert_eq!(approvers_of(free), [ADA], "the group has no manager");
 }
 
 #[test]
@@ -220,7 +218,7 @@ fn one_reminder_covers_all_pending_requests() {
     let fixture = Fixture::new();
     fixture.request_membership(MIRA, CMS).unwrap();
     fixture.request_membership(PAT, CMS).unwrap();
-    assert_eq!(fixture.run_reminders(), 0, "nobody has waited for long");
+    assert_eq!(fixture.run_reminders(), 0, "no request is old enough");
     fixture.advance_time(DAY * 3);
     assert_eq!(fixture.run_reminders(), 1);
     assert_eq!(fixture.run_reminders(), 0);
@@ -246,8 +244,7 @@ fn every_request_in_a_large_backlog_gets_a_reminder() {
     for n in 0..160_u8 {
         let (user, group) = (vec![n; 16], CMS.0.to_vec());
         let state = GroupRequestState::Pending.stored();
-        let row =
-            GroupRequest { person: user, group, state, created_ms: woad_test_realm::NOW_MS, ..GroupRequest::default() };
+        let row = GroupRequest { user, group, state, created_ms: woad_test_realm::NOW_MS, ..GroupRequest::default() };
         fixture.commit(|tx| {
             tx.put::<GroupRequests>((vo(), RequestId([n; 16])), row.clone()).unwrap().unwrap();
         });

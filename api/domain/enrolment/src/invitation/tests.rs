@@ -56,11 +56,11 @@ impl Fixture {
     }
 
     pub(super) fn groups(&self, user: UserId) -> Vec<String> {
-        self.read_as_system(|seen| seen.user_groups(user)).into_iter().map(|group| group.full_name).collect()
+        self.read_as_system(|item| item.user_groups(user)).into_iter().map(|group| group.full_name).collect()
     }
 
     fn user_record(&self, user: UserId) -> User {
-        self.read_as_system(|seen| seen.user(user)).unwrap().row
+        self.read_as_system(|item| item.user(user)).unwrap().row
     }
 
     /// Returns the recipient and kind of each email, oldest first.
@@ -106,8 +106,8 @@ fn member_with_a_forwarded_invitation_joins_after_the_inviter_approves() {
         let caller = fixture.session_caller(actor);
         fixture.memory.run(|tx| approve_claim(tx, &realm, id, random, &caller))
     };
-    for nobody in [MIRA, PETRA, PAT] {
-        assert!(matches!(allowed(nobody), Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
+    for unknown in [MIRA, PETRA, PAT] {
+        assert!(matches!(allowed(unknown), Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
     }
     assert_eq!(allowed(MAX).unwrap(), Ok(()));
     assert_eq!(fixture.groups(MIRA), ["cms"]);

@@ -65,7 +65,7 @@ pub(super) fn apply(
         LifecycleAction::Suspend(cause) | LifecycleAction::AnnounceRemoval(cause) => {
             let stage = if removal.is_some() { ExpiryStage::PendingRemoval } else { ExpiryStage::Suspended };
             let values = json!({ "client": name, "id": id.as_str(), "kept": removal.map(format_last_full_day) });
-            (stage, cause, removal.unwrap_or(0), Some((EmailKind::ClientEnded, values)))
+            (stage, cause, removal.unwrap_or(0), Some((EmailKind::ClientExpired, values)))
         }
         LifecycleAction::KeepSuspended(cause) => (ExpiryStage::Suspended, cause, 0, None),
         LifecycleAction::Remove(_) => return Ok(Ok(client::delete(tx, &realm.key, id, caller)?.into_inner().is_ok())),

@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
 use woad_identity::client::{self, registration};
-use woad_identity::domain::{self, user as people};
+use woad_identity::domain::{self, user as domain_user};
 use woad_identity::expiry::{self, ExpiryStage, ExpiryStates, IGNORE_LABEL, LifecycleSubject};
 use woad_identity::realm::Realms;
 use woad_identity::user::{self, Label, Provenance, UpdateUserError, UserPatch};
@@ -102,8 +102,8 @@ fn exempt_user(
     is_suspended: bool,
     caller: &Caller,
 ) -> Result<Result<(), ExemptError>, AbortError> {
-    let Some(user) = people::get(tx, &realm.key, id)? else { return Ok(Err(UpdateUserError::NotFound.into())) };
-    if people::has_expired(&user.row, tx.now()) && realm.row.end_grace_days == 0 {
+    let Some(user) = domain_user::get(tx, &realm.key, id)? else { return Ok(Err(UpdateUserError::NotFound.into())) };
+    if domain_user::has_expired(&user.row, tx.now()) && realm.row.end_grace_days == 0 {
         return Ok(Err(ExemptError::EndTimePassed));
     }
     let is_other = |label: &&Label| !expiry::is_stage_label(label) && !expiry::is_exempt(std::slice::from_ref(*label));

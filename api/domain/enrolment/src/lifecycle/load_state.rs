@@ -51,11 +51,11 @@ pub(super) fn for_user(
     let idle_since_ms = if days.unused == 0 {
         now.0
     } else {
-        let seen = [last_login(read, &realm.key, id)?, last_use::get(read, &realm.key, TimestampKey::Used(id))?];
-        let seen = seen.into_iter().flatten().map(|at| at.0).max().unwrap_or_default();
+        let last_seen = [last_login(read, &realm.key, id)?, last_use::get(read, &realm.key, TimestampKey::Used(id))?];
+        let last_seen = last_seen.into_iter().flatten().map(|at| at.0).max().unwrap_or_default();
         let known_since = last_use::tracked_since(read, &realm.key, TimestampKey::AccountExpiryEnabled)?.0;
         // A user who was resumed gets the full number of days again.
-        seen.max(row.created_ms).max(row.status_changed_ms).max(known_since)
+        last_seen.max(row.created_ms).max(row.status_changed_ms).max(known_since)
     };
     Ok(LifecycleState {
         now: now.0,
@@ -76,21 +76,21 @@ pub(super) fn for_client(
     client: &StoredRecord<Clients>,
     caller: &Caller,
 ) -> Result<LifecycleState, AbortError> {
-    let seen = authorize_read(read, &realm.key, caller, Permission::ReadRealm)?;
+    let last_seen = authorize_read(read, &realm.key, caller, Permission::ReadRealm)?;
     let (row, id, days) = (&client.row, &client.key.1, LifecycleDays::for_clients(&realm.row));
     let known_since = if days.unused == 0 {
         read.now()
     } else {
         last_use::tracked_since(read, &realm.key, TimestampKey::ClientExpiryEnabled)?
     };
-    let expires_automatically = seen.registration(id)?.is_some_and(|registration| registration.ends_ms != 0);
+    let expires_automatically = last_seen.registration(id)?.is_some_and(|registration| registration.ends_ms != 0);
     Ok(LifecycleState {
         now: read.now().0,
         days,
         end_ms: 0,
         idle_since_ms: row.last_used_ms.max(row.created_ms).max(row.status_changed_ms).max(known_since.0),
         is_usable: row.active,
-        is_exempt: expires_automatically || (row.contacts.is_empty() && seen.owners(id)?.is_empty()),
+        is_exempt: expires_automatically || (row.contacts.is_empty() && last_seen.owners(id)?.is_empty()),
         expiry: load_expiry_state(read, &realm.key, &LifecycleSubject::Client(id.clone()))?,
     })
 }

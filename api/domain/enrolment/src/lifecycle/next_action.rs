@@ -1,10 +1,10 @@
 //! Determines the next lifecycle action from plain facts.
 
+use raft_store_core::DAY_MS;
 use woad_identity::expiry::{ExpiryCause, ExpiryStage};
 use woad_identity::outbox::Priority;
 
 use super::{IDLE_GRACE_DAYS, NOTICE_PERIOD};
-use crate::dates::DAY_MS;
 use crate::email::EmailKind;
 
 /// An action on a user's account or on a client.
@@ -40,9 +40,9 @@ impl LifecycleAction {
     #[must_use]
     pub const fn required_email(self) -> Option<Priority> {
         match self {
-            Self::Announce => Some(EmailKind::AccountEnds.priority()),
+            Self::Announce => Some(EmailKind::AccountExpiring.priority()),
             Self::Warn(_) => Some(EmailKind::AccountInGrace.priority()),
-            Self::AnnounceRemoval(_) => Some(EmailKind::AccountEnded.priority()),
+            Self::AnnounceRemoval(_) => Some(EmailKind::AccountExpired.priority()),
             Self::Suspend(_) | Self::Remove(_) | Self::KeepSuspended(_) | Self::Postpone | Self::Cancel => None,
         }
     }
@@ -281,7 +281,7 @@ mod tests {
         };
         let used = LifecycleState { idle_since_ms: NOW - 99 * DAY_MS, ..idle };
         assert_eq!((idle.next_action(), used.next_action()), (Some(LifecycleAction::Warn(Unused)), None));
-        assert_eq!(LifecycleState { is_usable: false, ..idle }.next_action(), None, "somebody suspended it");
+        assert_eq!(LifecycleState { is_usable: false, ..idle }.next_action(), None, "it was suspended manually");
         for (expiry, works, of_idle, of_used) in [
             (
                 Some(expiry_at(PendingSuspension, Unused, true)),

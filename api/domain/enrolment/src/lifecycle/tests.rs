@@ -1,5 +1,6 @@
 //! Tests for the expiry of accounts and clients, as the job carries it out.
 
+use raft_store_core::{DAY, DAY_MS};
 use woad_identity::client::{ClientPatch, NewClient};
 use woad_identity::last_use::{self, TimestampKey};
 use woad_identity::outbox::{self, DeliveryOutcome, MessageKind, MessageState, SenderProcess};
@@ -9,8 +10,6 @@ use woad_test_realm::{ANNA, NOW_MS, TestRealm, vo};
 
 use super::*;
 
-const DAY: Duration = Duration::from_secs(86_400);
-const DAY_MS: u64 = 86_400_000;
 const MIRA: UserId = UserId([0xa1; 16]);
 const BERT: UserId = UserId([0xa2; 16]);
 
@@ -62,7 +61,7 @@ fn email_summaries(fixture: &TestRealm) -> Vec<String> {
 }
 
 fn find_user(fixture: &TestRealm, id: UserId) -> Option<User> {
-    fixture.read_as_system(|seen| seen.user(id)).map(|user| user.row)
+    fixture.read_as_system(|item| item.user(id)).map(|user| user.row)
 }
 
 fn status(fixture: &TestRealm, id: UserId) -> Option<UserStatus> {
@@ -119,7 +118,7 @@ fn removal_is_announced_to_accounts_that_expired_before_it_was_enabled() {
     assert_eq!(stage_label(&fixture, MIRA).as_deref(), None, "nothing of this is on");
     update_settings(&fixture, SettingsPatch { removal_days: Some(30), ..SettingsPatch::default() });
     fixture.advance_time(DAY * 5);
-    assert_eq!(run_job(&fixture), ["mira@example.org account-ended"], "its time begins anew");
+    assert_eq!(run_job(&fixture), ["mira@example.org account-ended"], "its period starts again");
     assert!(find_user(&fixture, MIRA).is_some());
 }
 
@@ -185,7 +184,7 @@ fn days_without_use_are_counted_from_when_the_setting_is_enabled() {
     let fixture = new_fixture(SettingsPatch::default());
     fixture.advance_time(DAY * 1_000);
     update_settings(&fixture, SettingsPatch { unused_account_days: Some(100), ..SettingsPatch::default() });
-    assert!(run_job(&fixture).is_empty(), "nobody knows who was active before");
+    assert!(run_job(&fixture).is_empty(), "earlier activity is unknown");
     fixture.advance_time(DAY * 50);
     fixture.insert_user(ANNA, "anna", "", None);
     fixture.advance_time(DAY * 50);
@@ -255,10 +254,11 @@ fn contacts_of_an_unused_client_are_warned_and_a_use_keeps_it() {
             &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false },
         );
     }
-    let is_active =
-        |id: &str| fixture.read_as_system(|seen| seen.client(&ClientId::parse(id).unwrap())).map(|one| one.row.active);
+    let is_active = |id: &str| {
+        fixture.read_as_system(|item| item.client(&ClientId::parse(id).unwrap())).map(|item| item.row.active)
+    };
     fixture.advance_time(DAY * 100);
-    assert_eq!(run_job(&fixture), ["ops@example.org client-unused"], "for the other one nobody could speak");
+    assert_eq!(run_job(&fixture), ["ops@example.org client-unused"], "the other client has no contact");
     let realm = realm_row(&fixture);
     fixture.run_operation(|tx| {
         exempt(tx, &realm, &LifecycleSubject::Client(ClientId::parse("portal").unwrap()), &job_caller())

@@ -3,7 +3,7 @@
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 use serde_json::{Value, json};
 use woad_identity::access::{self, Permission};
-use woad_identity::domain::{self, user as people};
+use woad_identity::domain::{self, user as domain_user};
 use woad_identity::expiry::{
     self, ExpiryCause, ExpiryStage, ExpiryState, ExpiryStates, LifecycleSubject, STAGE_LABELS, is_stage_label,
 };
@@ -41,7 +41,7 @@ fn plan_stage(
             stage: ExpiryStage::Announced,
             cause: ExpiryCause::EndDate,
             until_ms: end_ms,
-            email: Some((EmailKind::AccountEnds, values(format_last_day(end_ms)))),
+            email: Some((EmailKind::AccountExpiring, values(format_last_day(end_ms)))),
         },
         LifecycleAction::Warn(cause) => {
             let until_ms = now + days.grace_ms(cause);
@@ -62,7 +62,12 @@ fn plan_stage(
             let unused = cause == ExpiryCause::Unused;
             let values =
                 json!({ "user": user, "unused": unused, "kept": until_ms.map(format_last_full_day), "help": help });
-            NextStage { stage, cause, until_ms: until_ms.unwrap_or(0), email: Some((EmailKind::AccountEnded, values)) }
+            NextStage {
+                stage,
+                cause,
+                until_ms: until_ms.unwrap_or(0),
+                email: Some((EmailKind::AccountExpired, values)),
+            }
         }
         LifecycleAction::KeepSuspended(cause) => {
             NextStage { stage: ExpiryStage::Suspended, cause, until_ms: 0, email: None }
@@ -82,7 +87,7 @@ pub(super) fn apply(
     caller: &Caller,
 ) -> Result<Result<bool, LifecycleActionError>, AbortError> {
     let write_access = access::authorize(tx, &realm.key, caller, Permission::Administer)?;
-    let Some(account) = people::get(tx, &realm.key, id)? else { return Ok(Ok(false)) };
+    let Some(account) = domain_user::get(tx, &realm.key, id)? else { return Ok(Ok(false)) };
     let state = load_state::for_user(tx, realm, &account)?;
     if state.next_action() != Some(action) {
         return Ok(Ok(false));

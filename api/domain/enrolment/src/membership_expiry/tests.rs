@@ -1,7 +1,6 @@
 //! Tests for who is notified of expiring memberships, and how often.
 
-use std::time::Duration;
-
+use raft_store_core::DAY;
 use raft_store_core::Read as _;
 use woad_identity::Caller;
 use woad_identity::group::MembershipPeriod;
@@ -11,8 +10,6 @@ use woad_test_realm::vo;
 
 use super::*;
 use crate::group_request::testing::{CMS, Fixture, MAX, MIRA, PAT, PETRA, PROD};
-
-const DAY: Duration = Duration::from_secs(86_400);
 
 /// Runs all due work in all groups, and returns the recipient and kind of each new email.
 fn run_job(fixture: &Fixture) -> Vec<String> {
@@ -103,7 +100,7 @@ fn managers_extend_a_membership_together_with_its_subgroup_memberships() {
     let extend = |user, group, ends_ms, caller: &Caller| {
         fixture.memory.run(|tx| extend(tx, &vo(), (user, group), ends_ms, caller)).unwrap()
     };
-    let ends = |group| fixture.read_as_system(|seen| seen.membership(PAT, group)).unwrap().row.ends_ms;
+    let ends = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
     assert_eq!(extend(PAT, PROD, day(40), &petra), Err(ExtendMembershipError::ParentExpiresEarlier));
     assert_eq!(extend(PAT, CMS, day(20), &max), Err(ExtendMembershipError::NotLater));
     assert_eq!(extend(PETRA, CMS, day(40), &max), Err(ExtendMembershipError::NotMember));
@@ -125,6 +122,6 @@ fn extending_a_membership_leaves_the_date_of_a_subgroup_held() {
     let manager = fixture.session_caller(MAX);
     fixture.run_operation(|tx| extend(tx, &vo(), (PAT, CMS), day(40), &manager));
     assert!(fixture.run_operation(|tx| apply_held_end_date(tx, &key, &Caller::system())));
-    let ends = |group| fixture.read_as_system(|seen| seen.membership(PAT, group)).unwrap().row.ends_ms;
+    let ends = |group| fixture.read_as_system(|item| item.membership(PAT, group)).unwrap().row.ends_ms;
     assert_eq!((ends(CMS), ends(PROD)), (day(40), day(5)));
 }

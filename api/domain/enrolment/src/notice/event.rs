@@ -85,7 +85,7 @@ impl NoticeEvent {
         }
         let user_id = || UserId::parse(&object).ok();
         let client = || ClientId::parse(&object).ok();
-        let has_kind = |kind: &str| changes.get("kind").is_some_and(|known| known == kind);
+        let has_kind = |kind: &str| changes.get("kind").is_some_and(|candidate| candidate == kind);
         let factors = |change| user_id().map(|id| Self::FactorsChanged(id, change));
         match what.as_ref() {
             "user.add_factor" if has_kind("recovery_codes") => factors(FactorChange::RecoveryCodesRenewed),

@@ -67,7 +67,7 @@ fn users_are_notified_once_of_changes_to_their_account() {
     fixture.run_operation(|tx| password::set(tx, &vo(), ANNA, &cheap_password_hash(), &operator()));
     assert_eq!(run_job(&fixture), ["account-restored", "password-changed"]);
     fixture.run_operation(|tx| password::set_temporary(tx, &vo(), ANNA, &cheap_password_hash(), &operator()));
-    assert!(run_job(&fixture).is_empty(), "whoever chose it hands it over");
+    assert!(run_job(&fixture).is_empty(), "the user who chose it passes it on");
     let patch = UserPatch { service_account: Some(true), ..UserPatch::default() };
     fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
-use woad_identity::domain::{self, user as people};
+use woad_identity::domain::{self, user as domain_user};
 use woad_identity::realm::Realms;
 use woad_identity::registration::RegistrationRequest;
 use woad_identity::user::{
@@ -67,12 +67,12 @@ pub(super) fn create_account(
     let (id, actor) = (row.account()?, domain::elevated_caller(caller));
     let certificate = row.certificate.as_ref().map(to_certificate_identity).transpose()?;
     if let Some(certificate) = &certificate
-        && people::find_by_certificate(tx, &realm.key, certificate)?.is_some()
+        && domain_user::find_by_certificate(tx, &realm.key, certificate)?.is_some()
     {
         return Ok(Err(CreateAccountError::CertificateTaken));
     }
     if let Some(certificate) = &certificate
-        && people::is_certificate_of_erased_user(tx, &realm.key, certificate)?
+        && domain_user::is_certificate_of_erased_user(tx, &realm.key, certificate)?
     {
         return Ok(Err(CreateAccountError::Erased));
     }
@@ -98,7 +98,7 @@ pub(super) fn create_account(
         let _ = user::set_end_time(tx, &realm.key, id, Some(end_time), &actor)?;
     }
     aup::sign_at_registration(tx, realm, id, row.created_ms)?;
-    Ok(Ok(people::get(tx, &realm.key, id)?.ok_or_else(|| AbortError::corrupt("new account"))?))
+    Ok(Ok(domain_user::get(tx, &realm.key, id)?.ok_or_else(|| AbortError::corrupt("new account"))?))
 }
 
 /// Creates the user record under the first available user name.

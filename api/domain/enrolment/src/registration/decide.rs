@@ -134,7 +134,7 @@ pub fn decide(
         RegistrationDecision::Reject { reason, notify } => {
             row.reason = match normalise_multiline(reason, MAX_REASON) {
                 Ok(reason) => reason,
-                Err(fault) => return reject(DecideRegistrationError::InvalidReason(fault)),
+                Err(failure) => return reject(DecideRegistrationError::InvalidReason(failure)),
             };
             let message = if *notify { notify_rejected(tx, realm, id, &row, randomness.message)? } else { None };
             domain::record_event(tx, &write_access, "registration.refuse", &id.to_string(), json!({}))?;

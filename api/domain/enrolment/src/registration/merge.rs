@@ -4,7 +4,7 @@
 use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Permission};
-use woad_identity::domain::{self, user as people};
+use woad_identity::domain::{self, user as domain_user};
 use woad_identity::opaque::TokenHash;
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
@@ -82,7 +82,7 @@ pub fn offer_merge(
     if status != RequestStatus::Confirmed {
         return reject(MergeRegistrationError::NotConfirmed(status));
     }
-    if people::get(tx, &realm.key, member)?.is_none() {
+    if domain_user::get(tx, &realm.key, member)?.is_none() {
         return reject(MergeRegistrationError::UserNotFound);
     }
     group::authorize_add_member(tx, &realm.key, member, &found.row.groups()?, caller)?;
@@ -134,7 +134,7 @@ pub fn merge(
     if let Err(error) = apply_to_account(tx, realm, &found.row, member, caller)? {
         return reject(error);
     }
-    let user = people::get(tx, &realm.key, member)?.ok_or_else(|| AbortError::corrupt("member"))?;
+    let user = domain_user::get(tx, &realm.key, member)?.ok_or_else(|| AbortError::corrupt("member"))?;
     let row = RegistrationRequest { account: member.0.to_vec(), ..found.row };
     let row = mark_approved(tx, &write_access, found.key.1, row, &user, None)?;
     save_request(tx, &realm.key, found.key.1, row)?;
@@ -149,7 +149,9 @@ fn apply_to_account(
     caller: &Caller,
 ) -> Result<Result<(), MergeRegistrationError>, AbortError> {
     let actor = domain::elevated_caller(caller);
-    let Some(user) = people::get(tx, &realm.key, member)? else { return Ok(Err(MergeRegistrationError::UserNotFound)) };
+    let Some(user) = domain_user::get(tx, &realm.key, member)? else {
+        return Ok(Err(MergeRegistrationError::UserNotFound));
+    };
     if user.row.emails.iter().all(|email| fold::email(&email.value) != fold::email(&row.email)) {
         let mut emails = user.row.emails;
         emails.push(Email { value: row.email.clone(), verified: true, ..Email::default() });

@@ -93,7 +93,7 @@ pub(super) fn notify_existing_member(
     let stored = member.row.emails.iter().find(|email| fold::email(&email.value) == fold::email(&row.email));
     let recipient = stored.map_or(&member.row.user_name, |email| &email.value).clone();
     let email_request = EmailRequest {
-        kind: EmailKind::RegistrationKnown,
+        kind: EmailKind::RegistrationExistingUser,
         // Omit the name: the applicant chose theirs freely, and the member's must not be disclosed.
         recipient: &EmailRecipient { address: recipient, name: String::new(), ..applicant_recipient(row) },
         values: json!({ "user": member.row.user_name, "link": link, "help": help }),
@@ -176,7 +176,7 @@ pub(super) fn notify_rejected(
     }
     let reason = Some(&row.reason).filter(|reason| !reason.is_empty());
     let email_request = EmailRequest {
-        kind: EmailKind::RegistrationRefused,
+        kind: EmailKind::RegistrationRejected,
         recipient: &applicant_recipient(row),
         values: json!({ "reason": reason }),
         topic: &format!("registration/{id}"),

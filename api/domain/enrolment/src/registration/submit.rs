@@ -13,7 +13,7 @@ use super::form::{NewRegistration, SubmitRegistrationError};
 use super::notifications::{notify_existing_member, send_confirmation};
 use super::permissions::is_trusted;
 use super::{reject, save_request};
-use crate::email::{LinkRandomness, may_cause_mail};
+use crate::email::{LinkRandomness, try_acquire_email_quota};
 
 /// Accepts a registration request and emails the owner of the address to confirm it. `user_id` is the ID that the
 /// account will have.
@@ -40,7 +40,7 @@ pub fn submit(
         Ok(row) => row,
         Err(error) => return reject(error),
     };
-    if !trusted && !may_cause_mail(tx, &realm.key, &row.email, caller.ip())? {
+    if !trusted && !try_acquire_email_quota(tx, &realm.key, &row.email, caller.ip())? {
         return reject(SubmitRegistrationError::RateLimited);
     }
     let now = tx.now().0;

@@ -1,8 +1,6 @@
 //! Tests for registration, from the request to the account.
 
-use std::time::Duration;
-
-use raft_store_core::{PermissionDenial, StoreError};
+use raft_store_core::{DAY, PermissionDenial, StoreError};
 use woad_identity::access::Caller;
 use woad_identity::erasure::{self, ErasureScan, ScanOutcome, StepOutcome};
 use woad_identity::outbox::{self, DeliveryOutcome, SenderProcess};
@@ -16,8 +14,6 @@ use woad_test_realm::vo;
 use super::testing::{LENA, anonymous_caller, lena_registration};
 use super::*;
 use crate::group_request::testing::{ADA, CMS, Fixture, MAX, MIRA, PAT, PETRA, UNMANAGED};
-
-const DAY: Duration = Duration::from_secs(86_400);
 
 fn rejection(reason: &str, notify: bool) -> RegistrationDecision {
     RegistrationDecision::Reject { reason: reason.into(), notify }
@@ -43,10 +39,10 @@ fn applicant_registers_confirms_is_approved_and_chooses_a_password() {
     assert_eq!(user.name.as_ref().unwrap().family, "Holm");
     assert!(user.emails[0].verified && user.emails[0].value == LENA);
     assert_eq!(fixture.password_link(&password).unwrap().user.key.1, approved.row.account().unwrap());
-    let letters = fixture.queued_emails();
-    let about: Vec<_> = letters.iter().map(|(to, about, _)| (to.as_str(), about.as_str())).collect();
+    let emails = fixture.queued_emails();
+    let about: Vec<_> = emails.iter().map(|(to, about, _)| (to.as_str(), about.as_str())).collect();
     assert_eq!(about, [(LENA, "registration-approved")], "it takes the place of the first, if that was not sent");
-    assert!(letters[0].2.contains(&format!("/link/{}", password.token.reveal())), "{}", letters[0].2);
+    assert!(emails[0].2.contains(&format!("/link/{}", password.token.reveal())), "{}", emails[0].2);
 }
 
 /// Registering with another user's address, or leaving a page open, gains nothing: there is no password before the
@@ -96,7 +92,7 @@ fn applicants_cannot_label_themselves() {
     fixture.run_operation(|tx| role::grant(tx, &vo(), role, RoleHolder::User(PAT), None, &system));
     let dana = NewRegistration { user_name: "dana".into(), email: "d@example.org".into(), ..labelled };
     let (request, _) = fixture.submit_registration(&dana, &fixture.session_caller(PAT)).unwrap();
-    assert_eq!(request.row.labels, [], "people's administrators label nobody, however the account is made");
+    assert_eq!(request.row.labels, [], "user administrators cannot set labels, however the account is created");
 }
 
 /// Removes the remaining data of an erased user, as the cluster's job does.
@@ -125,13 +121,13 @@ fn applicant_does_not_get_the_user_name_of_an_erased_user() {
     assert_eq!(
         fixture.approve_registration(id, &fixture.session_caller(ADA)).unwrap().0.row.user_name,
         "mira2",
-        "this is somebody else"
+        "this is a different user"
     );
 
     let (id, _) =
         fixture.confirmed_applicant(&NewRegistration { email: "mira@example.org".into(), ..lena_registration() });
     let error = fixture.approve_registration(id, &fixture.session_caller(ADA)).unwrap_err();
-    assert_eq!(error, DecideRegistrationError::Account(CreateAccountError::Erased), "this may be the same person");
+    assert_eq!(error, DecideRegistrationError::Account(CreateAccountError::Erased), "this may be the same user");
     fixture.run_operation(|tx| erasure::readmit(tx, &vo(), "mira", &system));
     assert!(fixture.approve_registration(id, &fixture.session_caller(ADA)).is_ok());
 }
@@ -142,12 +138,12 @@ fn confirming_after_approval_only_verifies_the_address() {
     let (request, link) = fixture.submit_registration(&lena_registration(), &anonymous_caller()).unwrap();
     fixture.approve_registration(request.key.1, &fixture.session_caller(ADA)).unwrap();
     assert!(!fixture.user_named("lena").unwrap().emails[0].verified);
-    let letters = fixture.queued_emails();
+    let emails = fixture.queued_emails();
     for _ in 0..2 {
         assert_eq!(fixture.confirm_registration(&link).unwrap().row.status().unwrap(), RequestStatus::Approved);
     }
     assert!(fixture.user_named("lena").unwrap().emails[0].verified);
-    assert_eq!(fixture.queued_emails(), letters, "nobody is asked to decide again");
+    assert_eq!(fixture.queued_emails(), emails, "approvers are not notified again");
     let again = fixture.decide_registration(request.key.1, &rejection("", true), &fixture.session_caller(ADA)).unwrap();
     let (from, to) = (RequestStatus::Approved, RequestStatus::Rejected);
     assert_eq!(again.unwrap_err(), DecideRegistrationError::AlreadyDecided { from, to });
@@ -182,7 +178,7 @@ fn unconfirmed_request_expires_and_reserves_nothing() {
     assert_eq!(fixture.approve_registration(id, &fixture.session_caller(ADA)).unwrap().0.row.user_name, "lena");
     let late = fixture.confirm_registration(&link).unwrap();
     let (approved, _) = fixture.approve_registration(late.key.1, &fixture.session_caller(ADA)).unwrap();
-    assert_eq!(approved.row.user_name, "lena2", "the name was taken meanwhile, and the person is told the new one");
+    assert_eq!(approved.row.user_name, "lena2", "the name was taken in the meantime, so the user gets a new one");
     assert!(fixture.queued_emails().iter().any(|(to, _, text)| to == LENA && text.contains("lena2")));
 
     let (_, link) = fixture
@@ -204,8 +200,8 @@ fn registering_with_a_members_address_is_reported_only_by_email() {
     let (request, link) = fixture.submit_registration(&mira, &anonymous_caller()).unwrap();
     assert_eq!(request.row.status().unwrap(), RequestStatus::New);
     assert_eq!(fixture.find_registration(&link), None);
-    let letters = fixture.queued_emails();
-    let (to, about, text) = &letters[0];
+    let emails = fixture.queued_emails();
+    let (to, about, text) = &emails[0];
     assert_eq!((to.as_str(), about.as_str()), ("mira@example.org", "registration-known"));
     assert!(text.contains("\"mira\"") && !text.contains("Lena"), "{text}");
 }
@@ -222,8 +218,8 @@ fn request_shows_its_email_status_and_the_address_can_be_corrected() {
     fixture.memory.run(|tx| outbox::claim(tx, &at, &sender)).unwrap().unwrap();
     fixture.memory.run(|tx| outbox::record_outcome(tx, &at, &sender, true, &error)).unwrap();
     let (realm, ada) = (fixture.realm_row(), fixture.session_caller(ADA));
-    let shown = fixture.memory.with_view(|view| build_view(view, list_pending(view, &realm, &ada)?.remove(0)));
-    assert_eq!(shown.unwrap().last_email.unwrap().answer, "550 no such domain");
+    let request_view = fixture.memory.with_view(|view| build_view(view, list_pending(view, &realm, &ada)?.remove(0)));
+    assert_eq!(request_view.unwrap().last_email.unwrap().answer, "550 no such domain");
 
     let second = fixture.new_link();
     let again =
@@ -292,7 +288,7 @@ fn managers_decide_only_requests_for_their_group() {
     let denied = fixture.decide_registration(others, &rejection("", false), &fixture.session_caller(MAX));
     assert!(matches!(denied, Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
     fixture.approve_registration(ours, &fixture.session_caller(MAX)).unwrap();
-    let nora = fixture.read_as_system(|seen| seen.user_by_name("nora")).unwrap().key.1;
+    let nora = fixture.read_as_system(|item| item.user_by_name("nora")).unwrap().key.1;
     assert_eq!(fixture.read_as_system(|seen| seen.user_groups(nora)).len(), 1);
     let free = NewRegistration { group: Some(UNMANAGED), ..lena_registration() };
     assert_eq!(
@@ -331,7 +327,7 @@ fn new_members_get_the_default_groups_and_an_end_time() {
     fixture.update_settings(settings);
     let (id, _) = fixture.confirmed_applicant(&lena_registration());
     let (approved, _) = fixture.approve_registration(id, &fixture.session_caller(ADA)).unwrap();
-    let groups = fixture.read_as_system(|seen| seen.user_groups(approved.row.account().unwrap()));
+    let groups = fixture.read_as_system(|item| item.user_groups(approved.row.account().unwrap()));
     let names: Vec<_> = groups.iter().map(|group| group.full_name.as_str()).collect();
     assert_eq!(names, ["cms", "cms/prod", "free"]);
     assert_eq!(fixture.user_named("lena").unwrap().end_time_ms, approved.row.changed_ms + 30 * 86_400_000);
@@ -392,7 +388,7 @@ fn anonymous_callers_cannot_cause_email_floods() {
     assert!((1..10).contains(&sent), "{sent}");
     assert!(
         fixture.submit_registration(&lena_registration(), &fixture.session_caller(ADA)).is_ok(),
-        "whoever decides is no stranger"
+        "an approver is not anonymous"
     );
 }
 

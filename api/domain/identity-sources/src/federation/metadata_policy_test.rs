@@ -104,7 +104,7 @@ fn conflicting_operators_are_rejected_in_one_policy_and_across_two() {
         (json!({"subset_of": ["a"]}), json!({"superset_of": ["b"]})),
         (json!({"superset_of": ["a"]}), json!({"one_of": ["a"]})),
     ] {
-        let both: Value = [&one, &other].into_iter().flat_map(|it| it.as_object().unwrap().clone()).collect();
+        let both: Value = [&one, &other].into_iter().flat_map(|value| value.as_object().unwrap().clone()).collect();
         for superiors in [vec![both], vec![one.clone(), other.clone()], vec![other, one]] {
             assert_rejected(ABSENT, &superiors, "");
         }

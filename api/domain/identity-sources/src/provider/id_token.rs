@@ -56,7 +56,7 @@ impl UpstreamIdentity {
         } else {
             source.text(identity_source::ID_FROM)
         };
-        let subject = Claims::from_json(&claims).first(name).filter(|it| is_valid_subject(it))?.to_owned();
+        let subject = Claims::from_json(&claims).first(name).filter(|value| is_valid_subject(value))?.to_owned();
         let claimed = claims.get("iss").and_then(Value::as_str).filter(|issuer| is_accepted_issuer(source, issuer));
         let issuer = claimed.unwrap_or(source.text(identity_source::ISSUER)).to_owned();
         let account = LinkedIdentity { kind: LinkedIdentity::OIDC, issuer, subject, ..LinkedIdentity::default() };

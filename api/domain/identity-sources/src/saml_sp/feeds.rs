@@ -43,7 +43,7 @@ pub fn parse_settings(source: &SourceConfig) -> Result<Vec<FeedSetting>, Invalid
     for url in list_urls(source) {
         let invalid_setting =
             |reason: &str| InvalidSettingError::new(identity_source::METADATA_URLS, format!("{reason}: {url}"));
-        if !is_https(&url) || feeds.iter().any(|known| known.url == url) {
+        if !is_https(&url) || feeds.iter().any(|candidate| candidate.url == url) {
             return Err(invalid_setting("expected one https URL per line, without duplicates"));
         }
         let certificate_at = |word: &str| all_certificates.get(word.parse::<usize>().ok()?.checked_sub(1)?).cloned();

@@ -119,7 +119,7 @@ impl IdpSearchIndex {
                     return found;
                 };
                 if needles.iter().all(|needle| indexed_words.contains(needle))
-                    && !found.iter().any(|known| std::ptr::eq(*known, summary))
+                    && !found.iter().any(|candidate| std::ptr::eq(*candidate, summary))
                 {
                     found.push(summary);
                 }

@@ -53,7 +53,7 @@ pub fn find_oldest_source(read: &impl Read, realm: &RealmId) -> Result<Option<So
 #[must_use]
 pub fn render_metadata(sp: &LocalSp<'_>, realm: &Realm, mapping: &UserMapping, organisation: &str) -> String {
     let mut requested: Vec<_> = mapping.referenced_names().into_iter().filter_map(attribute::find_known).collect();
-    requested.sort_by_key(|known| known.name);
+    requested.sort_by_key(|candidate| candidate.name);
     requested.dedup();
     sp.render_metadata(organisation, &realm.privacy_url, &requested)
 }

@@ -211,7 +211,7 @@ impl AccessContext {
     /// and the scopes: a client that may manage an administrator's clients must not be able to create one with all
     /// permissions.
     pub(super) fn covers(&self, read: &impl Read, realm: &RealmId, required: &[Role]) -> Result<bool, AbortError> {
-        let covers_required = |own: &[Role]| required.iter().all(|role| own.iter().any(|own| own.covers(*role)));
+        let covers_required = |item: &[Role]| required.iter().all(|role| item.iter().any(|item| item.covers(*role)));
         let load_roles = |user: &StoredRecord<Users>| -> Result<Vec<Role>, AbortError> {
             Ok(role::list_for_user(read, realm, user)?.into_iter().map(|held| held.role).collect())
         };

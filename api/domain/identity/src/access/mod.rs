@@ -6,16 +6,16 @@
 //! bypasses it does not compile.
 //!
 //! ```compile_fail
-//! fn everybody(view: &raft_store_core::View<'_>, realm: &woad_identity::RealmId) {
+//! fn list_users(view: &raft_store_core::View<'_>, realm: &woad_identity::RealmId) {
 //!     let _ = woad_identity::user::list(view, realm, None, 100);
 //! }
 //! ```
 //!
 //! ```
-//! use woad_identity::access::{Caller, Right, see};
+//! use woad_identity::access::{Caller, Permission, authorize_read};
 //!
-//! fn everybody(view: &raft_store_core::View<'_>, realm: &woad_identity::RealmId, caller: &Caller) {
-//!     let _ = see(view, realm, caller, Right::ReadPeople).and_then(|seen| seen.users(None, 100));
+//! fn list_users(view: &raft_store_core::View<'_>, realm: &woad_identity::RealmId, caller: &Caller) {
+//!     let _ = authorize_read(view, realm, caller, Permission::ReadUsers).and_then(|read| read.users(None, 100));
 //! }
 //! ```
 //!

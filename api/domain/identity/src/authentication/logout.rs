@@ -31,7 +31,7 @@ pub struct LogoutParams<'a> {
 
 impl std::fmt::Debug for LogoutParams<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("LogoutAsk").field("client_id", &self.client_id).finish_non_exhaustive()
+        f.debug_struct("LogoutParams").field("client_id", &self.client_id).finish_non_exhaustive()
     }
 }
 
@@ -223,7 +223,7 @@ mod tests {
         };
         assert!(redirect(Some(&hint), None, BYE).is_some());
         assert!(redirect(Some(&hint), Some("web"), BYE).is_some());
-        assert!(redirect(None, Some("web"), BYE).is_some(), "after the person was asked");
+        assert!(redirect(None, Some("web"), BYE).is_some(), "after the user confirmed");
         for uri in
             ["https://rp.example/bye", "https://rp.example/cb", "https://evil.example/", "", "//rp.example/bye?x=1"]
         {

@@ -180,6 +180,9 @@ mod tests {
             |ip: &str| (0..150).filter(|number| is_allowed(&fixture, &format!("a{number}@example.org"), ip)).count();
         assert_eq!((sent("2001:db8::1"), sent("2001:db8::2")), (100, 0));
         assert!((0..9).all(|_| !is_allowed(&fixture, "mira@example.org", "2001:db8::1")));
-        assert!(is_allowed(&fixture, "mira@example.org", "192.0.2.1"), "what was refused has used up no address");
+        assert!(
+            is_allowed(&fixture, "mira@example.org", "192.0.2.1"),
+            "a rejected email does not count against its address"
+        );
     }
 }

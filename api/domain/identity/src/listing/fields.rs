@@ -116,8 +116,8 @@ impl RowEncoder {
     }
 
     fn push_labels(&mut self, labels: &[Label]) {
-        for one in labels {
-            self.push_bytes(ListField::Label, &encode_label(&one.prefix, &one.name, &one.value));
+        for label in labels {
+            self.push_bytes(ListField::Label, &encode_label(&label.prefix, &label.name, &label.value));
         }
     }
 
@@ -188,8 +188,8 @@ impl<'a> RowFields<'a> {
 
     /// Iterates over the values of a field.
     pub fn values(self, field: ListField) -> impl Iterator<Item = &'a [u8]> {
-        let matching = self.entries().skip_while(move |(one, _)| *one < field);
-        matching.take_while(move |(one, _)| *one == field).map(|(_, value)| value)
+        let matching = self.entries().skip_while(move |(label, _)| *label < field);
+        matching.take_while(move |(label, _)| *label == field).map(|(_, value)| value)
     }
 
     /// Returns a field's first value, which is the primary one.

@@ -88,9 +88,11 @@ fn key(by: SearchOrder, user: &User) -> (bool, String, String) {
     match by {
         SearchOrder::Name => (full_name(user).is_empty(), fold_text(&name.given), fold_text(&name.family)),
         SearchOrder::UserName => (false, fold_text(&user.user_name), String::new()),
-        SearchOrder::Email => {
-            (user.emails.is_empty(), user.emails.first().map_or(String::new(), |one| one.value.clone()), String::new())
-        }
+        SearchOrder::Email => (
+            user.emails.is_empty(),
+            user.emails.first().map_or(String::new(), |item| item.value.clone()),
+            String::new(),
+        ),
         SearchOrder::Created => (false, user.created_ms.to_string(), String::new()),
     }
 }
@@ -130,7 +132,7 @@ fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCa
     };
     for value in [None, Some("CNAF"), Some("nowhere")] {
         let has = |user: &User| {
-            user.labels.iter().any(|one| one.name == "site4" && value.is_none_or(|value| one.value == value))
+            user.labels.iter().any(|label| label.name == "site4" && value.is_none_or(|value| label.value == value))
         };
         prop_assert_eq!(lists.users_with_label("x.example", "site4", value, positions.clone()), by_name(&has));
     }

@@ -146,7 +146,7 @@ fn select_by_label(list: &ResourceList, prefix: &str, name: &str, value: Option<
     let expected = encode_label(prefix, name, value.unwrap_or_default());
     let predicate = |row: RowFields<'_>| {
         row.values(ListField::Label)
-            .any(|one| if value.is_some() { one == expected } else { one.starts_with(&expected) })
+            .any(|item| if value.is_some() { item == expected } else { item.starts_with(&expected) })
     };
     let name = [if value.is_some() { "label " } else { "labels " }.as_bytes(), &expected].concat();
     list.select(&name, &RowFilter::new(&predicate).with_exact_value(ListField::Label, &expected))
@@ -186,7 +186,7 @@ impl RealmLists {
     #[must_use]
     pub fn users_with_authority(&self, authority: Authority, positions: Range<usize>) -> SearchResults {
         let expected = [authority as u8];
-        let predicate = |row: RowFields<'_>| row.values(ListField::Authority).any(|one| one == expected);
+        let predicate = |row: RowFields<'_>| row.values(ListField::Authority).any(|item| item == expected);
         let filter = RowFilter::new(&predicate).with_exact_value(ListField::Authority, &expected);
         self.page_by_user_name(&self.users.select(&[b"authority ", &expected[..]].concat(), &filter), positions)
     }

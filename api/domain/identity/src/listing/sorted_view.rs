@@ -102,9 +102,8 @@ impl<'a> SortedView<'a> {
         let key = SortKey::from_value(value, id);
         match &self.subset {
             RowSubset::All => self.order.count_before(self.rows, &key, inclusive),
-            RowSubset::Sorted(slots) => {
-                slots.partition_point(|slot| self.key(*slot).is_some_and(|one| one < key || (inclusive && one == key)))
-            }
+            RowSubset::Sorted(slots) => slots
+                .partition_point(|slot| self.key(*slot).is_some_and(|item| item < key || (inclusive && item == key))),
             RowSubset::Filtered(selection, _) => {
                 let end = self.order.count_before(self.rows, &key, inclusive);
                 self.order.slots(0..end).filter(|slot| selection.contains(*slot)).count()

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::declarations::OnDelete;
 use super::find::list_referrers;
-use super::reference::{Reference, ReferenceTarget, ReferrerKind as Kind};
+use super::reference::{Reference, ReferenceTarget, ReferrerKind};
 use crate::access::{Caller, WriteAccess};
 use crate::exchange::policy::ExchangePolicyId;
 use crate::identity_source::IdentitySources;
@@ -37,16 +37,18 @@ fn remove_reference(
     let number = || name.parse().map_err(|_| AbortError::corrupt("id of a policy"));
     // No write here adds a key to a unique index, so none fails with `Taken`.
     match (reference.kind, &reference.target) {
-        (Kind::PermittingScopePolicy | Kind::DenyingScopePolicy, _) => {
+        (ReferrerKind::PermittingScopePolicy | ReferrerKind::DenyingScopePolicy, _) => {
             policy::delete(tx, realm, PolicyId(number()?), None, caller).map(drop)
         }
-        (Kind::ExchangePolicy, _) => exchange::policy::delete(tx, realm, ExchangePolicyId(number()?), caller).map(drop),
-        (Kind::Subscription, ReferenceTarget::Client(_)) => {
+        (ReferrerKind::ExchangePolicy, _) => {
+            exchange::policy::delete(tx, realm, ExchangePolicyId(number()?), caller).map(drop)
+        }
+        (ReferrerKind::Subscription, ReferenceTarget::Client(_)) => {
             tx.delete::<Subscriptions>(&(realm.clone(), name.clone()))?;
             tx.delete::<DeliveryCursors>(&(realm.clone(), name.clone()))?;
             allowed.record_event(tx, "receiver.delete", name, Value::Null)
         }
-        (Kind::Organisation, ReferenceTarget::IdentitySource(id)) => {
+        (ReferrerKind::Organisation, ReferenceTarget::IdentitySource(id)) => {
             let Some(mut stored) = tx.find::<OrganisationBySource>(&(realm.clone(), id.clone()))? else {
                 return Ok(());
             };
@@ -54,7 +56,7 @@ fn remove_reference(
             let _ = tx.put::<Organisations>(stored.key.clone(), stored.row)?;
             allowed.record_event(tx, "organisation.set", &stored.key.1.to_string(), json!({ "identity_manager": "" }))
         }
-        (Kind::IdentitySource, ReferenceTarget::IdentitySource(_)) => {
+        (ReferrerKind::IdentitySource, ReferenceTarget::IdentitySource(_)) => {
             let Some(mut stored) = SourceId::parse(name).map_or(Ok(None), |id| identity_source::get(tx, realm, &id))?
             else {
                 return Ok(());
@@ -64,7 +66,7 @@ fn remove_reference(
             let _ = tx.put::<IdentitySources>(stored.key, stored.row)?;
             allowed.record_event(tx, "idm.update", name, changes)
         }
-        (Kind::CedarPolicies, ReferenceTarget::Group(_)) => invalidate_compiled_policies(tx, realm, name),
+        (ReferrerKind::CedarPolicies, ReferenceTarget::Group(_)) => invalidate_compiled_policies(tx, realm, name),
         // The others are keyed or indexed by their target, whose own deletion removes them.
         _ => Ok(()),
     }

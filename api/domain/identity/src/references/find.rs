@@ -4,7 +4,7 @@ use raft_store_core::{AbortError, ClusterLevel, Read, Table as _, View};
 use woad_settings::identity_source::{GROUP_PARENT, MOVE_FROM};
 
 use super::declarations::{OnDelete, TargetKind};
-use super::reference::{Reference, ReferenceTarget, ReferrerKind as Kind, Referrers};
+use super::reference::{Reference, ReferenceTarget, ReferrerKind, Referrers};
 use super::settings::{resolve_group, visit_realm, visit_source};
 use crate::app_role::{AssignmentsOfGroups, CatalogueCache, RoleCatalogues, RoleName, effective};
 use crate::client::{Clients, ClientsWithRoleAudience};
@@ -33,12 +33,12 @@ fn find_in_settings(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let mut references = Vec::new();
     if let Some(mut stored) = realm::get(read, realm)? {
         visit_realm(&mut stored.row, |setting, entry| {
-            references.push(Reference::new(Kind::RealmSetting, &setting, "", target(entry)?));
+            references.push(Reference::new(ReferrerKind::RealmSetting, &setting, "", target(entry)?));
             Ok(None)
         })?;
     }
     for mut source in identity_source::list(read, realm)? {
-        let reference = |setting, target| Reference::new(Kind::IdentitySource, &source.key.1, setting, target);
+        let reference = |setting, target| Reference::new(ReferrerKind::IdentitySource, &source.key.1, setting, target);
         visit_source(&mut source.row.settings, |setting, entry| {
             references.push(reference(setting, target(entry)?));
             Ok(None)
@@ -53,7 +53,11 @@ fn find_in_scope_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult
     let mut references = Vec::new();
     for stored in policy::list(read, realm)? {
         let fields = stored.row.to_fields()?;
-        let kind = if fields.rule == PolicyRule::Deny { Kind::DenyingScopePolicy } else { Kind::PermittingScopePolicy };
+        let kind = if fields.rule == PolicyRule::Deny {
+            ReferrerKind::DenyingScopePolicy
+        } else {
+            ReferrerKind::PermittingScopePolicy
+        };
         let holder = match fields.selector {
             UserSelector::AllUsers => None,
             UserSelector::Account(id) => Some(ReferenceTarget::User(id)),
@@ -75,7 +79,8 @@ fn find_in_exchange_policies(read: &impl Read, realm: &RealmId) -> ReferencesRes
             ClientSelector::ById(id) => Some(ReferenceTarget::Client(id.to_string())),
         });
         let targets = clients.chain(fields.scopes.into_iter().map(|rule| ReferenceTarget::Scope(rule.scope)));
-        references.extend(targets.map(|target| Reference::new(Kind::ExchangePolicy, &stored.key.1, "", target)));
+        references
+            .extend(targets.map(|target| Reference::new(ReferrerKind::ExchangePolicy, &stored.key.1, "", target)));
     }
     Ok(references)
 }
@@ -93,7 +98,9 @@ fn find_in_subscriptions(read: &impl Read, realm: &RealmId) -> ReferencesResult 
                 .map(ReferenceTarget::Group);
             let client = Some(stored.row.application).filter(|id| !id.is_empty()).map(ReferenceTarget::Client);
             references.extend(
-                groups.chain(client).map(|target| Reference::new(Kind::Subscription, &stored.key.1, "", target)),
+                groups
+                    .chain(client)
+                    .map(|target| Reference::new(ReferrerKind::Subscription, &stored.key.1, "", target)),
             );
         }
     }
@@ -111,7 +118,7 @@ fn find_in_cedar_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult
             let roles =
                 bindings.roles.iter().map(|role| ReferenceTarget::Role(RoleName::from_stored(client.as_str(), role)));
             let targets = bindings.groups.keys().map(group).chain(roles);
-            references.extend(targets.map(|target| Reference::new(Kind::CedarPolicies, client, file, target)));
+            references.extend(targets.map(|target| Reference::new(ReferrerKind::CedarPolicies, client, file, target)));
         }
     }
     Ok(references)
@@ -121,7 +128,7 @@ fn find_in_cedar_policies(read: &impl Read, realm: &RealmId) -> ReferencesResult
 fn find_in_vos(read: &impl Read, realm: &RealmId) -> ReferencesResult {
     let realm_vos = voms::list(read)?.into_iter().filter(|vo| vo.key.0 == *realm);
     Ok(realm_vos
-        .map(|vo| Reference::new(Kind::Vo, &vo.key.1, "", ReferenceTarget::GroupName(vo.key.1.to_string())))
+        .map(|vo| Reference::new(ReferrerKind::Vo, &vo.key.1, "", ReferenceTarget::GroupName(vo.key.1.to_string())))
         .collect())
 }
 
@@ -168,31 +175,31 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
         _ if read.level() < ClusterLevel::RELEASE_0_3 => {}
         ReferenceTarget::User(id) => {
             for assignment in effective::list_assignments(read, realm, RoleHolder::User(*id))? {
-                add(Kind::RoleAssignment, assignment.key.2.to_string(), "");
+                add(ReferrerKind::RoleAssignment, assignment.key.2.to_string(), "");
             }
             for (client, file) in find_files_with_user(view, realm, *id)? {
-                add(Kind::CedarPolicies, client.to_string(), &file);
+                add(ReferrerKind::CedarPolicies, client.to_string(), &file);
             }
         }
         ReferenceTarget::Group(id) => {
             for assignment in effective::list_assignments(read, realm, RoleHolder::Group(*id))? {
-                add(Kind::RoleAssignment, assignment.key.2.to_string(), "");
+                add(ReferrerKind::RoleAssignment, assignment.key.2.to_string(), "");
             }
             if let Some(organisation) = organisation::get(read, realm, *id)? {
-                add(Kind::Organisation, organisation.row.name, "");
+                add(ReferrerKind::Organisation, organisation.row.name, "");
             }
         }
         ReferenceTarget::Client(id) => {
             for client in read.all::<ClientsWithRoleAudience>(&(realm.clone(), id.clone()))? {
-                add(Kind::Client, client.key.1.to_string(), "role_audiences");
+                add(ReferrerKind::Client, client.key.1.to_string(), "role_audiences");
             }
             for role in CatalogueCache::new(read, realm).get(id)?.roles.keys() {
-                add(Kind::Role, RoleName::from_stored(id, role).to_string(), "");
+                add(ReferrerKind::Role, RoleName::from_stored(id, role).to_string(), "");
             }
             if let Ok(client) = ClientId::parse(id)
                 && read.get::<PolicySets>(&(realm.clone(), client))?.is_some()
             {
-                add(Kind::CedarPolicies, id.clone(), "");
+                add(ReferrerKind::CedarPolicies, id.clone(), "");
             }
         }
         ReferenceTarget::Role(role) => {
@@ -200,7 +207,7 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
             for catalogue in view.scan::<RoleCatalogues>(realm, None, usize::MAX)? {
                 for (name, other) in &catalogue.row.roles {
                     if born.is_some() && other.includes.get(&role.to_string()) == born.as_ref() {
-                        add(Kind::Role, RoleName::from_stored(&catalogue.key.1, name).to_string(), "includes");
+                        add(ReferrerKind::Role, RoleName::from_stored(&catalogue.key.1, name).to_string(), "includes");
                     }
                 }
             }
@@ -210,7 +217,7 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
                     && Some(assignment.row.born) == born
                 {
                     add(
-                        Kind::RoleAssignment,
+                        ReferrerKind::RoleAssignment,
                         role.to_string(),
                         &group::full_name(view, realm, id)?.unwrap_or_default(),
                     );
@@ -219,7 +226,7 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
         }
         ReferenceTarget::IdentitySource(id) => {
             if let Some(organisation) = read.find::<OrganisationBySource>(&(realm.clone(), id.clone()))? {
-                add(Kind::Organisation, organisation.row.name, "identity_manager");
+                add(ReferrerKind::Organisation, organisation.row.name, "identity_manager");
             }
         }
         ReferenceTarget::GroupName(_) | ReferenceTarget::Scope(_) => {}
@@ -232,7 +239,7 @@ impl Reference {
     pub(super) fn resolve_target_group(&self, view: &View<'_>, realm: &RealmId) -> Result<Option<GroupId>, AbortError> {
         match (&self.target, self.kind) {
             (ReferenceTarget::Group(id), _) => Ok(Some(*id)),
-            (ReferenceTarget::GroupName(name), Kind::CedarPolicies | Kind::Vo) => {
+            (ReferenceTarget::GroupName(name), ReferrerKind::CedarPolicies | ReferrerKind::Vo) => {
                 policy_set::find_exact_group(view, realm, name)
             }
             (ReferenceTarget::GroupName(name), _) => resolve_group(view, realm, name),
@@ -307,7 +314,7 @@ pub fn list_unresolved(view: &View<'_>, realm: &RealmId) -> ReferencesResult {
         let organisations = view.scan_index::<OrganisationBySource>(realm)?.into_iter().map(|stored| stored.row);
         all.extend(organisations.map(|row| {
             Reference::new(
-                Kind::Organisation,
+                ReferrerKind::Organisation,
                 &row.name,
                 "identity_manager",
                 ReferenceTarget::IdentitySource(row.source),

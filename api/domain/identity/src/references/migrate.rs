@@ -7,7 +7,7 @@ use woad_settings::identity_source::GROUP_PARENT;
 
 use super::declarations::TargetKind;
 use super::find::find_by_kind;
-use super::reference::{Reference, ReferenceTarget, ReferrerKind as Kind};
+use super::reference::{Reference, ReferenceTarget, ReferrerKind};
 use super::settings::{bind_realm, bind_source};
 use crate::identity_source::IdentitySources;
 use crate::ids::{ClientId, RealmId, SourceId};
@@ -26,8 +26,8 @@ fn bind_version(tx: &mut Tx<'_>, mut version: StoredRecord<PolicyVersions>) -> R
 /// Returns whether a reference by name can be bound now.
 pub(super) fn can_bind(tx: &Tx<'_>, reference: &Reference) -> bool {
     match reference.kind {
-        Kind::RealmSetting => true,
-        Kind::IdentitySource | Kind::CedarPolicies => tx.level() >= BINDINGS_SINCE,
+        ReferrerKind::RealmSetting => true,
+        ReferrerKind::IdentitySource | ReferrerKind::CedarPolicies => tx.level() >= BINDINGS_SINCE,
         _ => false,
     }
 }
@@ -38,18 +38,18 @@ pub(super) fn bind(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference) -> R
     let missing = || AbortError::corrupt("referrer");
     // No write here changes a unique index, so none fails with `Taken`.
     match reference.kind {
-        Kind::RealmSetting => {
+        ReferrerKind::RealmSetting => {
             let mut stored = realm::get(tx, realm)?.ok_or_else(missing)?;
             bind_realm(tx.unguarded(), realm, &mut stored.row)?;
             tx.put::<Realms>(stored.key, stored.row).map(drop)
         }
-        Kind::IdentitySource => {
+        ReferrerKind::IdentitySource => {
             let id = SourceId::parse(&reference.name).map_err(|_| missing())?;
             let mut stored = identity_source::get(tx, realm, &id)?.ok_or_else(missing)?;
             bind_source(tx, realm, &mut stored.row.settings)?;
             tx.put::<IdentitySources>(stored.key, stored.row).map(drop)
         }
-        Kind::CedarPolicies => {
+        ReferrerKind::CedarPolicies => {
             let client = ClientId::parse(&reference.name).map_err(|_| missing())?;
             let set = tx.get::<PolicySets>(&(realm.clone(), client.clone()))?.ok_or_else(missing)?;
             bind_version(tx, tx.get::<PolicyVersions>(&(realm.clone(), client, set.row.version))?.ok_or_else(missing)?)

@@ -9,7 +9,7 @@ use super::cascade::invalidate_compiled_policies;
 use super::declarations::TargetKind;
 use super::find::find_by_kind;
 use super::migrate::{bind, can_bind};
-use super::reference::{Reference, ReferenceTarget, ReferrerKind as Kind, Referrers};
+use super::reference::{Reference, ReferenceTarget, ReferrerKind, Referrers};
 use crate::access::{self, Caller};
 use crate::domain_error::{ClassifiedError, ErrorClass};
 use crate::group::{Group, Groups};
@@ -61,7 +61,8 @@ pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller
     }
     let parent = new.parent().map(|id| group::full_name(read, realm, id)).transpose()?.flatten();
     let path = fold_segments(&parent.map_or_else(|| new.name.clone(), |parent| format!("{parent}/{}", new.name)));
-    for reference in find_by_kind(read, realm, TargetKind::Group)?.iter().filter(|reference| reference.kind != Kind::Vo)
+    for reference in
+        find_by_kind(read, realm, TargetKind::Group)?.iter().filter(|reference| reference.kind != ReferrerKind::Vo)
     {
         if let ReferenceTarget::GroupName(name) = &reference.target
             && fold_segments(name).starts_with(&path)
@@ -92,8 +93,9 @@ fn find_naming_source(read: &impl Read, group: &StoredRecord<Groups>) -> Result<
     let source =
         SourceId::parse(&group.row.source).map_or(Ok(None), |id| identity_source::get(read, &group.key.0, &id))?;
     let by_name = source.filter(|source| source.row.settings.get(SCIM.name).is_none_or(|value| value != "true"));
-    Ok(by_name
-        .map(|source| Reference::new(Kind::IdentitySource, &source.key.1, "", ReferenceTarget::Group(group.key.1))))
+    Ok(by_name.map(|source| {
+        Reference::new(ReferrerKind::IdentitySource, &source.key.1, "", ReferenceTarget::Group(group.key.1))
+    }))
 }
 
 /// Makes every reference to a group or its subgroups follow the group to the name and parent of `new`. Call it before
@@ -115,7 +117,7 @@ pub(crate) fn prepare_rename(
     let mut locks = Vec::from_iter(find_naming_source(tx, old)?);
     let old_path = fold_segments(&group::full_name(view, realm, *id)?.unwrap_or_default());
     for reference in find_by_kind(tx, realm, TargetKind::Group)? {
-        if reference.kind == Kind::CedarPolicies {
+        if reference.kind == ReferrerKind::CedarPolicies {
             // A concurrent move could bring its group into this subtree.
             tx.marker::<GroupNameMarker>(realm)?;
         }
@@ -133,9 +135,9 @@ pub(crate) fn prepare_rename(
             }
             continue;
         }
-        clients.extend((reference.kind == Kind::CedarPolicies).then(|| reference.name.clone()));
+        clients.extend((reference.kind == ReferrerKind::CedarPolicies).then(|| reference.name.clone()));
         if matches!(reference.target, ReferenceTarget::GroupName(_)) {
-            if reference.kind == Kind::Vo { &mut locks } else { &mut unbound }.push(reference);
+            if reference.kind == ReferrerKind::Vo { &mut locks } else { &mut unbound }.push(reference);
         }
     }
     if !locks.is_empty() {
@@ -144,7 +146,7 @@ pub(crate) fn prepare_rename(
     if !clients.is_empty() && !access::can_rename_policy_group(tx, realm, caller, &old.row)? {
         return Ok(Err(GroupNameError::NamedByPolicy));
     }
-    unbound.dedup_by(|one, other| one.kind == other.kind && one.name == other.name);
+    unbound.dedup_by(|left, right| left.kind == right.kind && left.name == right.name);
     let (bindable, waiting): (Vec<_>, Vec<_>) = unbound.into_iter().partition(|reference| can_bind(tx, reference));
     if !waiting.is_empty() {
         return Ok(Err(GroupNameError::NotMigrated(Referrers(waiting))));

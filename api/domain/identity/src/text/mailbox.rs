@@ -20,8 +20,8 @@ pub fn key(address: &str) -> String {
 
 /// Returns whether both addresses reach the same mailbox.
 #[must_use]
-pub fn is_same(one: &str, other: &str) -> bool {
-    key(one) == key(other)
+pub fn is_same(left: &str, other: &str) -> bool {
+    key(left) == key(other)
 }
 
 /// Returns the SHA-256 of [`key`], which ties a secret to a mailbox without storing the address.

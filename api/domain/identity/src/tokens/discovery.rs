@@ -18,7 +18,7 @@ use crate::client::{
 use crate::realm::{ClientRegistrationPolicy, Realm};
 use crate::realm_scope::KnownScope;
 use crate::session::Acr;
-use crate::token::{AFFILIATION_CLAIMS, PERSON_CLAIMS};
+use crate::token::{AFFILIATION_CLAIMS, USER_CLAIMS};
 
 /// The client authentication methods of the token and revocation endpoints. `none` is for public clients, which redeem
 /// codes and revoke their tokens.
@@ -45,7 +45,7 @@ pub fn build_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[KnownS
     let mut document = build_base_document(realm, level, realm_scopes);
     let has_device_grant = SupportedGrant::DeviceCode.since() <= level;
     let has_registration =
-        realm.client_registration_policy().is_ok_and(|registrants| registrants != ClientRegistrationPolicy::Nobody);
+        realm.client_registration_policy().is_ok_and(|registrants| registrants != ClientRegistrationPolicy::Disabled);
     let served = [
         ("device_authorization_endpoint", DEVICE_AUTHORIZATION_PATH, has_device_grant),
         ("registration_endpoint", REGISTRATION_PATH, has_registration),
@@ -73,7 +73,7 @@ fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[Known
     // Public clients may not introspect.
     let confidential: Vec<_> = methods.iter().filter(|method| **method != AuthMethod::None.name()).collect();
     let algs: Vec<_> = AssertionAlg::ALL.iter().filter(|_| accepts_assertions).map(|alg| alg.name()).collect();
-    let claims = [&ID_TOKEN_CLAIMS[..], &PERSON_CLAIMS, &AFFILIATION_CLAIMS].concat();
+    let claims = [&ID_TOKEN_CLAIMS[..], &USER_CLAIMS, &AFFILIATION_CLAIMS].concat();
     let scopes: Vec<&str> =
         realm_scopes.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str()).collect();
     let grants = SupportedGrant::ALL.into_iter().filter(|served| served.is_advertised() && served.since() <= level);

@@ -149,8 +149,8 @@ pub(crate) struct KeyRange {
 impl Condition {
     fn matches(&self, fields: RowFields<'_>) -> bool {
         match self {
-            Self::All(operands) => operands.iter().all(|one| one.matches(fields)),
-            Self::Any(operands) => operands.iter().any(|one| one.matches(fields)),
+            Self::All(operands) => operands.iter().all(|item| item.matches(fields)),
+            Self::Any(operands) => operands.iter().any(|item| item.matches(fields)),
             Self::Not(one) => !one.matches(fields),
             Self::Compare(field, op, operand) => fields.values(*field).any(|value| bytes_match(value, *op, operand)),
             Self::Present(field) => fields.first(*field).is_some(),
@@ -165,7 +165,7 @@ impl Condition {
             // attributes.
             Self::Any(operands) => {
                 let first = operands.first()?.required_text()?;
-                operands.iter().all(|one| one.required_text() == Some(first)).then_some(first)
+                operands.iter().all(|item| item.required_text() == Some(first)).then_some(first)
             }
             Self::Compare(ListField::Active | ListField::Created | ListField::Modified, ..) => None,
             Self::Compare(_, CompareOp::Eq | CompareOp::Co | CompareOp::Sw | CompareOp::Ew, text) => Some(text),
@@ -177,7 +177,7 @@ impl Condition {
 /// Returns a comparison that some value of this attribute must pass to match the inner filter.
 fn value_condition(slot: &AttributeSlot, inner: &Filter) -> Option<Condition> {
     match inner {
-        Filter::And(operands) => operands.iter().find_map(|one| value_condition(slot, one)),
+        Filter::And(operands) => operands.iter().find_map(|item| value_condition(slot, item)),
         Filter::Compare(FilterTerm { slot: None, sub: Some(sub) }, op, operand) if *op != CompareOp::Ne => {
             build_comparison(list_field(slot, Some(sub))?, *op, operand)
         }

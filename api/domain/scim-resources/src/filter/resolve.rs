@@ -80,8 +80,8 @@ impl Filter {
         match self {
             Self::And(all) => {
                 let mut out = Map::new();
-                for one in all {
-                    for (name, value) in one.to_implied_value()? {
+                for item in all {
+                    for (name, value) in item.to_implied_value()? {
                         if out.insert(name, value).is_some() {
                             return None;
                         }
@@ -100,8 +100,8 @@ impl Filter {
     #[must_use]
     pub fn uses_sub_attribute(&self, name: &str) -> bool {
         match self {
-            Self::And(all) | Self::Or(all) => all.iter().any(|one| one.uses_sub_attribute(name)),
-            Self::Not(one) | Self::ValuePath(_, one) => one.uses_sub_attribute(name),
+            Self::And(all) | Self::Or(all) => all.iter().any(|item| item.uses_sub_attribute(name)),
+            Self::Not(element) | Self::ValuePath(_, element) => element.uses_sub_attribute(name),
             Self::Compare(term, ..) | Self::Present(term) => term.sub.is_some_and(|sub| sub.name == name),
             Self::Never => false,
         }
@@ -110,8 +110,8 @@ impl Filter {
     /// Appends every attribute that the filter refers to.
     pub(crate) fn collect_slots(&self, out: &mut Vec<AttributeSlot>) {
         match self {
-            Self::And(all) | Self::Or(all) => all.iter().for_each(|one| one.collect_slots(out)),
-            Self::Not(one) => one.collect_slots(out),
+            Self::And(all) | Self::Or(all) => all.iter().for_each(|item| item.collect_slots(out)),
+            Self::Not(element) => element.collect_slots(out),
             Self::Compare(term, ..) | Self::Present(term) => out.extend(term.slot),
             Self::ValuePath(slot, _) => out.push(*slot),
             Self::Never => {}
@@ -127,11 +127,11 @@ struct FilterResolver<'a> {
 
 impl FilterResolver<'_> {
     fn resolve_filter(&self, syntax: &FilterExpr) -> Result<Filter, FilterError> {
-        let all = |all: &[FilterExpr]| all.iter().map(|one| self.resolve_filter(one)).collect::<Result<Vec<_>, _>>();
+        let all = |all: &[FilterExpr]| all.iter().map(|item| self.resolve_filter(item)).collect::<Result<Vec<_>, _>>();
         Ok(match syntax {
             FilterExpr::And(parts) => Filter::And(all(parts)?),
             FilterExpr::Or(parts) => Filter::Or(all(parts)?),
-            FilterExpr::Not(one) => Filter::Not(Box::new(self.resolve_filter(one)?)),
+            FilterExpr::Not(element) => Filter::Not(Box::new(self.resolve_filter(element)?)),
             FilterExpr::Present(path) => self.resolve_term(path)?.map_or(Filter::Never, Filter::Present),
             FilterExpr::Compare(path, op, value) => match self.resolve_term(path)? {
                 Some(term) => resolve_comparison(term, *op, value)?,

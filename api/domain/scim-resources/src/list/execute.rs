@@ -128,7 +128,7 @@ pub struct QueryCost {
 #[must_use]
 pub fn estimate_cost(kinds: &[&'static ResourceType], query: &ListQuery, lists_complete: bool) -> QueryCost {
     // Looking up a group's members is not cheap, because there may be many.
-    let is_cheap = |all: Vec<IndexLookup>| !all.iter().any(|one| matches!(one, IndexLookup::InGroup(_)));
+    let is_cheap = |all: Vec<IndexLookup>| !all.iter().any(|item| matches!(item, IndexLookup::InGroup(_)));
     let by_index = |part: &ResolvedQuery| part.filter.as_ref().and_then(index_lookups).is_some_and(is_cheap);
     match resolve_query(kinds, query) {
         Err(_) => QueryCost { uses_lists: false, is_expensive: false },
@@ -179,7 +179,7 @@ fn resolve_query(kinds: &[&'static ResourceType], query: &ListQuery) -> Result<V
 /// # Errors
 /// As [`execute_query`].
 pub fn find_ids(
-    seen: ReadAccess<'_, View<'_>>,
+    reader: ReadAccess<'_, View<'_>>,
     lists: &RealmLists,
     kind: &'static ResourceType,
     query: &ListQuery,
@@ -189,7 +189,7 @@ pub fn find_ids(
         Err(error) => return Ok(Err(error)),
     };
     let list = ListExecutor {
-        context: ListContext { access: seen, lists: Some(lists), base: "" },
+        context: ListContext { access: reader, lists: Some(lists), base: "" },
         parts,
         query,
         max_scanned: MAX_SCANNED,
@@ -276,15 +276,15 @@ impl ListExecutor<'_> {
     /// Builds a page of the resources that match the filter, in the requested order.
     fn page_by_scan(&self) -> Result<Result<ListPage, ListError>, AbortError> {
         let mut entries = Vec::new();
-        let mut seen = 0;
+        let mut reader = 0;
         for (kind, part) in self.parts.iter().enumerate() {
             let records = self.records(part);
             let candidates = match part.filter.as_ref().and_then(index_lookups) {
                 Some(lookups) => records.find_by_lookups(&lookups)?,
-                None => self.load_candidates(part, self.max_scanned + 1 - seen)?,
+                None => self.load_candidates(part, self.max_scanned + 1 - reader)?,
             };
-            seen += candidates.len();
-            if seen > self.max_scanned {
+            reader += candidates.len();
+            if reader > self.max_scanned {
                 return Ok(Err(self.scan_limit_error()));
             }
             let renderer = self.scan_renderer(part);
@@ -300,7 +300,7 @@ impl ListExecutor<'_> {
             }
         }
         let descending = self.is_descending();
-        entries.sort_by(|one, other| one.compare(other, descending));
+        entries.sort_by(|left, right| left.compare(right, descending));
         Ok(Ok(ListPage::from_sorted(&entries, &self.query.page, descending)))
     }
 
@@ -328,12 +328,12 @@ impl ListExecutor<'_> {
     /// Renders the page, ending it early if its resources have too many members for one response. With a cursor, the
     /// next page continues after the last resource returned.
     fn build_response(&self, mut list_page: ListPage) -> Result<Result<Value, ListError>, AbortError> {
-        let ListContext { access: seen, base, .. } = self.context;
+        let ListContext { access: reader, base, .. } = self.context;
         let mut resources = Vec::with_capacity(list_page.entries.len());
         let renderers: Vec<Renderer<'_>> = self
             .parts
             .iter()
-            .map(|part| Renderer::for_page(seen, base, RelatedData::from_projection(&part.projection)))
+            .map(|part| Renderer::for_page(reader, base, RelatedData::from_projection(&part.projection)))
             .collect();
         let mut last: Option<&ListEntry> = None;
         for entry in &list_page.entries {

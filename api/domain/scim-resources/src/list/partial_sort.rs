@@ -50,9 +50,9 @@ impl PartialSort<'_> {
             let key = position.key.as_deref().map(|text| to_row_key(field, text));
             let position = SortItem { key: key.as_deref(), kind: position.kind, id: position.id };
             let is_before = |order: Ordering| order.is_lt() || (inclusive && order.is_eq());
-            items.iter().filter(|one| is_before(one.compare(&position, self.descending))).count()
+            items.iter().filter(|item| is_before(item.compare(&position, self.descending))).count()
         });
-        let order = |one: &SortItem<'_>, other: &SortItem<'_>| one.compare(other, self.descending);
+        let order = |left: &SortItem<'_>, other: &SortItem<'_>| left.compare(other, self.descending);
         if range.start > 0 && range.start < total {
             items.select_nth_unstable_by(range.start, order);
         }

@@ -78,7 +78,7 @@ impl SortBy {
                 let primary = |value: &&Value| value.get("primary") == Some(&Value::Bool(true));
                 values.iter().find(primary).or_else(|| values.first())?
             }
-            one => one,
+            left => left,
         };
         let (value, attribute) = match self.sub {
             Some(sub) => (value.get(sub.name)?, sub),
@@ -98,6 +98,6 @@ impl SortBy {
 }
 
 /// Compares two sort keys. Resources without a value come last.
-pub(super) fn compare_keys(one: Option<&String>, other: Option<&String>) -> Ordering {
-    one.is_none().cmp(&other.is_none()).then_with(|| one.cmp(&other))
+pub(super) fn compare_keys(left: Option<&String>, other: Option<&String>) -> Ordering {
+    left.is_none().cmp(&other.is_none()).then_with(|| left.cmp(&other))
 }

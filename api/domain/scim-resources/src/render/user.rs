@@ -193,7 +193,7 @@ fn render_indigo(row: &User) -> Map<String, Value> {
     insert_list(&mut out, "sshKeys", row.ssh_keys.iter().map(render_ssh_key).collect());
     insert_list(&mut out, "certificates", row.certificates.iter().map(render_certificate).collect());
     let attribute = |name: &str, value: &str| json!({ "name": name, "value": value });
-    let attributes = row.attributes.iter().map(|it| attribute(&it.name, &it.value)).collect();
+    let attributes = row.attributes.iter().map(|value| attribute(&value.name, &value.value)).collect();
     insert_list(&mut out, "attributes", attributes);
     insert_list(&mut out, "labels", row.labels.iter().map(super::group::render_label).collect());
     // `authorities` is returned only when requested by name, and this placeholder is then replaced with all of the

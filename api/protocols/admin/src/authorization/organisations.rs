@@ -15,17 +15,20 @@ pub(super) struct ListOrganisationsResponse {
     organisations: Vec<OrganisationView>,
 }
 
+/// Handles `GET /v1/realms/{realm}/organisations`.
 pub(super) async fn list(call: AdminCall) -> Result<Json<ListOrganisationsResponse>, Problem> {
     Ok(Json(ListOrganisationsResponse {
         organisations: call.read_in_realm(|view, realm| organisation::list(view, realm, &call.caller)).await?,
     }))
 }
 
+/// Handles `PUT /v1/realms/{realm}/organisations`.
 pub(super) async fn set(call: AdminCall<SetOrganisationRequest>) -> Result<(), Problem> {
     let group = call.required_query_param("group")?;
     call.write_in_realm(|tx, realm| organisation::set(tx, realm, group, &call.body, &call.caller)).await
 }
 
+/// Handles `DELETE /v1/realms/{realm}/organisations`.
 pub(super) async fn delete(call: AdminCall) -> Result<(), Problem> {
     let keep_source = call
         .query_param("keep_identity_manager")

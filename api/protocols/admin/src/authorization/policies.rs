@@ -3,6 +3,7 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use woad_admin_api::EmptyBody;
 use woad_authorization::policy::{
     self, EvaluationRequest, PolicyChange, PolicySetFiles, PolicyVersionView, ValidatedPolicyChange,
 };
@@ -12,6 +13,7 @@ use woad_identity::DomainError;
 
 use super::reports::build_page;
 use crate::call::{AdminCall, ClusterCall};
+use crate::path::ClientPath;
 
 /// The versions of an application's policies, starting with the active version.
 #[derive(Serialize, JsonSchema)]
@@ -40,46 +42,54 @@ pub(super) struct DryRunPoliciesRequest {
     questions: Vec<EvaluationRequest>,
 }
 
-pub(super) async fn show(call: AdminCall) -> Result<Json<PolicySetFiles>, Problem> {
+/// Handles `GET /v1/realms/{realm}/clients/{client}/policies`.
+pub(super) async fn show(call: AdminCall<EmptyBody, ClientPath>) -> Result<Json<PolicySetFiles>, Problem> {
     let version = call.query_param("version").map(|_| call.number_query_param("version", 0)).transpose()?;
-    call.read_in_realm(|view, realm| PolicySetFiles::read(view, realm, call.path_param(1), version, &call.caller))
+    call.read_in_realm(|view, realm| PolicySetFiles::read(view, realm, &call.path.client, version, &call.caller))
         .await
         .map(Json)
 }
 
-pub(super) async fn list_versions(call: AdminCall) -> Result<Json<ListPolicyVersionsResponse>, Problem> {
+/// Handles `GET /v1/realms/{realm}/clients/{client}/policies/versions`.
+pub(super) async fn list_versions(
+    call: AdminCall<EmptyBody, ClientPath>,
+) -> Result<Json<ListPolicyVersionsResponse>, Problem> {
     Ok(Json(ListPolicyVersionsResponse {
         versions: call
-            .read_in_realm(|view, realm| policy::list_versions(view, realm, call.path_param(1), &call.caller))
+            .read_in_realm(|view, realm| policy::list_versions(view, realm, &call.path.client, &call.caller))
             .await?,
     }))
 }
 
-async fn validate_change(call: &ClusterCall, change: &PolicyChange) -> Result<ValidatedPolicyChange, Problem> {
+async fn validate_change(
+    call: &ClusterCall,
+    path: &ClientPath,
+    change: &PolicyChange,
+) -> Result<ValidatedPolicyChange, Problem> {
     let before = call
-        .read_in_realm(|view, realm| {
-            PolicySetFiles::read_for_change(view, realm, call.path_param(1), change, &call.caller)
-        })
+        .read_in_realm(|view, realm| PolicySetFiles::read_for_change(view, realm, &path.client, change, &call.caller))
         .await?;
     Ok(run_blocking(|| change.validate(before)).map_err(DomainError::from)?)
 }
 
-pub(super) async fn save(call: AdminCall<PolicyChange>) -> Result<Json<SavePoliciesResponse>, Problem> {
-    let checked = validate_change(&call, &call.body).await?;
+/// Handles `PATCH /v1/realms/{realm}/clients/{client}/policies`.
+pub(super) async fn save(call: AdminCall<PolicyChange, ClientPath>) -> Result<Json<SavePoliciesResponse>, Problem> {
+    let checked = validate_change(&call, &call.path, &call.body).await?;
     let (realm, services) = (call.realm_id()?, &call.running.services);
     // Validation may have used up the request's time limit, so saving gets a new one.
     let request = raft_store_core::StoreRequest::new(&*call.request.id);
     let saved = services.transact::<_, Problem>(&request, |tx| {
-        Ok(policy::save(tx, &realm, call.path_param(1), &checked, &call.caller)?)
+        Ok(policy::save(tx, &realm, &call.path.client, &checked, &call.caller)?)
     });
     Ok(Json(SavePoliciesResponse { version: saved.await?.value }))
 }
 
-pub(super) async fn dry_run(call: AdminCall<DryRunPoliciesRequest>) -> Result<Json<ReportTable>, Problem> {
-    let checked = validate_change(&call, &call.body.change).await?;
-    call.read_in_realm(|view, realm| checked.validate_entities(view, realm, call.path_param(1))).await?;
+/// Handles `POST /v1/realms/{realm}/clients/{client}/policies/dry-run`.
+pub(super) async fn dry_run(call: AdminCall<DryRunPoliciesRequest, ClientPath>) -> Result<Json<ReportTable>, Problem> {
+    let checked = validate_change(&call, &call.path, &call.body.change).await?;
+    call.read_in_realm(|view, realm| checked.validate_entities(view, realm, &call.path.client)).await?;
     let simulation =
         run_blocking(|| PolicySimulation::new(checked, &call.body.questions)).map_err(DomainError::from)?;
-    build_page(&call, simulation.start(&call.realm_id()?, call.path_param(1), call.query_param("after"), &call.caller))
+    build_page(&call, simulation.start(&call.realm_id()?, &call.path.client, call.query_param("after"), &call.caller))
         .await
 }

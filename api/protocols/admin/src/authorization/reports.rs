@@ -3,12 +3,14 @@
 use std::time::Duration;
 
 use axum::Json;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::authorization::{REPORT, SimulateScopePolicyRequest};
 use woad_authorization::report::{self, ReportParameters, ReportTable, RunningReport};
 use woad_http::{Problem, run_in_steps};
 use woad_identity::policy::PolicyId;
 
 use crate::call::{AdminCall, ClusterCall, bad_request};
+use crate::path::ReportPath;
 use crate::scope_policies::parse_fields;
 
 /// The number of rows after which a page ends.
@@ -25,17 +27,19 @@ pub(super) async fn build_page(call: &ClusterCall, mut report: RunningReport) ->
     Ok(Json(report.into_table()))
 }
 
-pub(super) async fn show(call: AdminCall) -> Result<Json<ReportTable>, Problem> {
+/// Handles `GET /v1/realms/{realm}/reports/{report}`.
+pub(super) async fn show(call: AdminCall<EmptyBody, ReportPath>) -> Result<Json<ReportTable>, Problem> {
     let parameters: ReportParameters =
         REPORT.query.iter().filter_map(|name| Some((*name, call.query_param(name)?))).collect();
     build_page(
         &call,
-        call.read_in_realm(|view, realm| report::start(view, realm, call.path_param(1), &parameters, &call.caller))
+        call.read_in_realm(|view, realm| report::start(view, realm, &call.path.report, &parameters, &call.caller))
             .await?,
     )
     .await
 }
 
+/// Handles `POST /v1/realms/{realm}/scope-policy-dry-run`.
 pub(super) async fn dry_run_scope_policy(
     call: AdminCall<SimulateScopePolicyRequest>,
 ) -> Result<Json<ReportTable>, Problem> {

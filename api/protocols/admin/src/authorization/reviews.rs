@@ -3,12 +3,14 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::authorization::{DecideReviewRequest, ExtendReviewRequest};
 use woad_authorization::review::{self, AccessReviewView, CreateAccessReviewRequest};
 use woad_authorization::{resolve_holder, role};
 use woad_http::Problem;
 
-use crate::call::{AdminCall, ClusterCall, not_found};
+use crate::call::{AdminCall, not_found};
+use crate::path::ReviewPath;
 use crate::responses::CreatedResponse;
 
 /// The access reviews of a realm, newest first.
@@ -25,12 +27,14 @@ pub(super) struct CreateAccessReviewResponse {
     id: u64,
 }
 
+/// Handles `GET /v1/realms/{realm}/reviews`.
 pub(super) async fn list(call: AdminCall) -> Result<Json<ListAccessReviewsResponse>, Problem> {
     Ok(Json(ListAccessReviewsResponse {
         reviews: call.read_in_realm(|view, realm| review::list(view, realm, &call.caller)).await?,
     }))
 }
 
+/// Handles `POST /v1/realms/{realm}/reviews`.
 pub(super) async fn create(
     call: AdminCall<CreateAccessReviewRequest>,
 ) -> Result<CreatedResponse<CreateAccessReviewResponse>, Problem> {
@@ -39,27 +43,31 @@ pub(super) async fn create(
 }
 
 /// Parses the access review's ID in the request path.
-fn parse_review_id(call: &ClusterCall) -> Result<u64, Problem> {
-    call.path_param(1).parse().map_err(|_| not_found("campaign", "no-such-review"))
+fn parse_review_id(path: &ReviewPath) -> Result<u64, Problem> {
+    path.review.parse().map_err(|_| not_found("campaign", "no-such-review"))
 }
 
-pub(super) async fn extend(call: AdminCall<ExtendReviewRequest>) -> Result<(), Problem> {
-    let review_id = parse_review_id(&call)?;
+/// Handles `POST /v1/realms/{realm}/reviews/{review}/extend`.
+pub(super) async fn extend(call: AdminCall<ExtendReviewRequest, ReviewPath>) -> Result<(), Problem> {
+    let review_id = parse_review_id(&call.path)?;
     call.write_in_realm(|tx, realm| review::extend(tx, realm, review_id, call.body.ends_ms, &call.caller)).await
 }
 
-pub(super) async fn cancel(call: AdminCall) -> Result<(), Problem> {
-    let review_id = parse_review_id(&call)?;
+/// Handles `POST /v1/realms/{realm}/reviews/{review}/cancel`.
+pub(super) async fn cancel(call: AdminCall<EmptyBody, ReviewPath>) -> Result<(), Problem> {
+    let review_id = parse_review_id(&call.path)?;
     call.write_in_realm(|tx, realm| review::cancel(tx, realm, review_id, &call.caller)).await
 }
 
-pub(super) async fn approve(call: AdminCall) -> Result<(), Problem> {
-    let review_id = parse_review_id(&call)?;
+/// Handles `POST /v1/realms/{realm}/reviews/{review}/approve`.
+pub(super) async fn approve(call: AdminCall<EmptyBody, ReviewPath>) -> Result<(), Problem> {
+    let review_id = parse_review_id(&call.path)?;
     call.write_in_realm(|tx, realm| review::approve(tx, realm, review_id, &call.caller)).await
 }
 
-pub(super) async fn submit_decision(call: AdminCall<DecideReviewRequest>) -> Result<(), Problem> {
-    let review_id = parse_review_id(&call)?;
+/// Handles `POST /v1/realms/{realm}/reviews/{review}/answers`.
+pub(super) async fn submit_decision(call: AdminCall<DecideReviewRequest, ReviewPath>) -> Result<(), Problem> {
+    let review_id = parse_review_id(&call.path)?;
     let DecideReviewRequest { user, group, role, keep } = &call.body;
     let result = call.write_in_realm(|tx, realm| {
         let holder = resolve_holder(tx, realm, (user.as_deref(), group.as_deref()), &call.caller)?;

@@ -35,6 +35,7 @@ pub(super) struct GrantApplicationRoleResponse {
     outcome: GrantOutcome,
 }
 
+/// Handles `GET /v1/realms/{realm}/application-roles`.
 pub(super) async fn list(call: AdminCall) -> Result<Json<ListApplicationRolesResponse>, Problem> {
     let roles = call
         .read_in_realm(|view, realm| role::list(view, realm, call.query_param("application"), &call.caller))
@@ -42,16 +43,19 @@ pub(super) async fn list(call: AdminCall) -> Result<Json<ListApplicationRolesRes
     Ok(Json(ListApplicationRolesResponse { roles }))
 }
 
+/// Handles `PUT /v1/realms/{realm}/application-roles`.
 pub(super) async fn define(call: AdminCall<RoleSettings>) -> Result<(), Problem> {
     let name = call.required_query_param("role")?;
     call.write_in_realm(|tx, realm| role::define(tx, realm, &role::parse_name(name)?, &call.body, &call.caller)).await
 }
 
+/// Handles `DELETE /v1/realms/{realm}/application-roles`.
 pub(super) async fn delete(call: AdminCall) -> Result<(), Problem> {
     let name = call.required_query_param("role")?;
     call.write_in_realm(|tx, realm| role::delete(tx, realm, &role::parse_name(name)?, &call.caller)).await
 }
 
+/// Handles `POST /v1/realms/{realm}/application-roles/assignments`.
 pub(super) async fn grant(call: AdminCall<AssignRoleRequest>) -> Result<Json<GrantApplicationRoleResponse>, Problem> {
     let AssignRoleRequest { role, user, group, starts_ms, ends_ms } = &call.body;
     // Zero means "never" in stored records, so an end time in the past must not become zero.
@@ -77,20 +81,24 @@ async fn change_assignment(
     result.await
 }
 
+/// Handles `DELETE /v1/realms/{realm}/application-roles/assignments`.
 pub(super) async fn revoke(call: AdminCall) -> Result<(), Problem> {
     change_assignment(&call, |tx, realm, assignment| role::revoke(tx, realm, assignment, &call.caller)).await
 }
 
+/// Handles `GET /v1/realms/{realm}/application-roles/proposals`.
 pub(super) async fn list_proposals(call: AdminCall) -> Result<Json<ListRoleProposalsResponse>, Problem> {
     Ok(Json(ListRoleProposalsResponse {
         proposals: call.read_in_realm(|view, realm| role::list_proposals(view, realm, &call.caller)).await?,
     }))
 }
 
+/// Handles `POST /v1/realms/{realm}/application-roles/proposals`.
 pub(super) async fn approve(call: AdminCall) -> Result<(), Problem> {
     change_assignment(&call, |tx, realm, assignment| role::approve(tx, realm, assignment, None, &call.caller)).await
 }
 
+/// Handles `DELETE /v1/realms/{realm}/application-roles/proposals`.
 pub(super) async fn reject(call: AdminCall) -> Result<(), Problem> {
     change_assignment(&call, |tx, realm, assignment| role::reject(tx, realm, assignment, &call.caller)).await
 }

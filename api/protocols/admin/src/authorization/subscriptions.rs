@@ -3,10 +3,12 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_events::{EnableSubscriptionRequest, SetSubscriptionRequest, SubscriptionView};
 use woad_http::Problem;
 
 use crate::call::AdminCall;
+use crate::path::SubscriptionPath;
 
 /// The event subscriptions of a realm.
 #[derive(Serialize, JsonSchema)]
@@ -23,30 +25,38 @@ pub(super) struct SetSubscriptionResponse {
     key: Option<String>,
 }
 
+/// Handles `GET /v1/realms/{realm}/receivers`.
 pub(super) async fn list(call: AdminCall) -> Result<Json<ListSubscriptionsResponse>, Problem> {
     Ok(Json(ListSubscriptionsResponse {
         receivers: call.read_in_realm(|view, realm| woad_events::list(view, realm, &call.caller)).await?,
     }))
 }
 
-pub(super) async fn set(call: AdminCall<SetSubscriptionRequest>) -> Result<Json<SetSubscriptionResponse>, Problem> {
+/// Handles `PUT /v1/realms/{realm}/receivers/{receiver}`.
+pub(super) async fn set(
+    call: AdminCall<SetSubscriptionRequest, SubscriptionPath>,
+) -> Result<Json<SetSubscriptionResponse>, Problem> {
     let random = call.random_bytes()?;
     let key = call
         .write_in_realm(|tx, realm| {
-            woad_events::set(tx, realm, (call.path_param(1), &call.body), &random, &call.caller)
+            woad_events::set(tx, realm, (&call.path.subscription, &call.body), &random, &call.caller)
         })
         .await?;
     Ok(Json(SetSubscriptionResponse { key: key.map(|key| key.to_string()) }))
 }
 
-pub(super) async fn delete(call: AdminCall) -> Result<(), Problem> {
-    call.write_in_realm(|tx, realm| woad_events::delete(tx, realm, call.path_param(1), &call.caller)).await
+/// Handles `DELETE /v1/realms/{realm}/receivers/{receiver}`.
+pub(super) async fn delete(call: AdminCall<EmptyBody, SubscriptionPath>) -> Result<(), Problem> {
+    call.write_in_realm(|tx, realm| woad_events::delete(tx, realm, &call.path.subscription, &call.caller)).await
 }
 
-pub(super) async fn enable(call: AdminCall<EnableSubscriptionRequest>) -> Result<(), Problem> {
-    call.write_in_realm(|tx, realm| woad_events::enable(tx, realm, call.path_param(1), call.body, &call.caller)).await
+/// Handles `POST /v1/realms/{realm}/receivers/{receiver}/on`.
+pub(super) async fn enable(call: AdminCall<EnableSubscriptionRequest, SubscriptionPath>) -> Result<(), Problem> {
+    call.write_in_realm(|tx, realm| woad_events::enable(tx, realm, &call.path.subscription, call.body, &call.caller))
+        .await
 }
 
-pub(super) async fn disable(call: AdminCall) -> Result<(), Problem> {
-    call.write_in_realm(|tx, realm| woad_events::disable(tx, realm, call.path_param(1), &call.caller)).await
+/// Handles `POST /v1/realms/{realm}/receivers/{receiver}/off`.
+pub(super) async fn disable(call: AdminCall<EmptyBody, SubscriptionPath>) -> Result<(), Problem> {
+    call.write_in_realm(|tx, realm| woad_events::disable(tx, realm, &call.path.subscription, &call.caller)).await
 }

@@ -4,12 +4,14 @@ use axum::Json;
 use http::StatusCode;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use woad_admin_api::EmptyBody;
 use woad_http::Problem;
 
 use super::broadcast::query_all_members;
 use super::parse_node_id;
 use crate::call::{AdminCall, not_found};
 use crate::node_query::NodeQuery;
+use crate::path::NodePath;
 
 /// The running and the installed binary of a node.
 #[derive(Serialize, Deserialize, JsonSchema)]
@@ -45,6 +47,7 @@ pub(crate) struct ListNodeBinariesResponse {
     nodes: Vec<NodeBinaryView>,
 }
 
+/// Handles `GET /v1/cluster/programs`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ListNodeBinariesResponse>, Problem> {
     let responses = query_all_members(&*call.running.control, NodeQuery::Binary).await.into_iter();
     Ok(Json(ListNodeBinariesResponse {
@@ -58,7 +61,8 @@ pub(crate) async fn show(call: AdminCall) -> Result<Json<ListNodeBinariesRespons
 enum RestartReply {
     Restarts(bool),
     /// The reason why the installed binary would not start.
-    Refused(String),
+    #[serde(rename = "refused")]
+    Rejected(String),
 }
 
 /// The node that is restarting.
@@ -70,15 +74,15 @@ pub(crate) struct RestartNodeResponse {
 
 /// Tells a node to shut down gracefully and restart with the binary installed on its host. Responds before the node
 /// stops.
-pub(crate) async fn restart(call: AdminCall) -> Result<Json<RestartNodeResponse>, Problem> {
-    let node = parse_node_id(&call)?.0;
+pub(crate) async fn restart(call: AdminCall<EmptyBody, NodePath>) -> Result<Json<RestartNodeResponse>, Problem> {
+    let node = parse_node_id(&call.path)?.0;
     tracing::info!(node, by = call.caller.name(), "node restart requested");
     let responses = query_all_members(&*call.running.control, NodeQuery::Restart(node)).await;
     let response = responses.into_iter().find(|(from, _)| *from == node);
     let (_, reply) = response.ok_or_else(|| not_found("member", "no-such-member"))?;
     match reply {
         Some(RestartReply::Restarts(true)) => Ok(Json(RestartNodeResponse { node })),
-        Some(RestartReply::Refused(reason)) => {
+        Some(RestartReply::Rejected(reason)) => {
             let reason =
                 format!("node {node} was not restarted, because the installed binary would not start: {reason}");
             Err(Problem::new(StatusCode::CONFLICT, reason).with_kind("would-not-start"))

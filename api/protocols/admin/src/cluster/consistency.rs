@@ -79,6 +79,7 @@ impl From<AgreementStatus> for ConsistencyStatusView {
     }
 }
 
+/// Handles `GET /v1/cluster/agreement`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ConsistencyStatusView>, Problem> {
     Ok(Json(call.running.control.agreement().into()))
 }
@@ -90,6 +91,7 @@ pub(crate) struct VerifyReplicasResponse {
     index: u64,
 }
 
+/// Handles `POST /v1/cluster/verify`.
 pub(crate) async fn verify(call: AdminCall) -> Result<Json<VerifyReplicasResponse>, Problem> {
     let index = call.running.control.verify(&call.request).await.map_err(to_problem)?;
     tracing::info!(index = index.0, by = call.caller.name(), "replica comparison requested");

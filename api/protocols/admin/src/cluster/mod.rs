@@ -17,12 +17,14 @@ use raft_store_core::cluster::{ClusterError, JoinOptions};
 use raft_store_core::{ClusterLevel, NodeId};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::cluster::{CreateJoinTokenRequest, JoinClusterRequest, TransferLeadershipRequest};
 use woad_http::Problem;
 
 use crate::AdminState;
-use crate::call::{AdminCall, NodeCall, bad_request, not_found};
+use crate::call::{AdminCall, ClusterCall, NodeCall, bad_request, not_found};
 use crate::lifecycle::ClusterInitError;
+use crate::path::NodePath;
 use crate::responses::{CreatedResponse, OptionalResponse, RecoveryBundleResponse};
 
 /// Default lifetime of a join token: long enough to copy it to a host and start a node there.
@@ -53,6 +55,7 @@ impl From<ClusterInitError> for Problem {
     }
 }
 
+/// Handles `POST /v1/cluster/init`.
 pub(crate) async fn init(admin: AdminState, call: NodeCall) -> Result<RecoveryBundleResponse<201>, Problem> {
     let bundle = admin.lifecycle.init().await?;
     tracing::info!(by = call.caller.name(), "cluster created; its recovery bundle was shown");
@@ -67,6 +70,7 @@ pub(crate) struct JoinClusterResponse {
     cluster_id: String,
 }
 
+/// Handles `POST /v1/cluster/join`.
 pub(crate) async fn join(
     admin: AdminState,
     call: NodeCall,
@@ -87,6 +91,7 @@ pub(crate) struct ConfirmCustodyResponse {
     custody_confirmed: bool,
 }
 
+/// Handles `POST /v1/cluster/custody`.
 pub(crate) async fn confirm_custody(call: AdminCall) -> Result<Json<ConfirmCustodyResponse>, Problem> {
     let news = call.running.control.confirm_custody(&call.request).await.map_err(to_problem)?;
     tracing::info!(news, by = call.caller.name(), "custody of the recovery bundle confirmed");
@@ -100,6 +105,7 @@ pub(crate) struct JoinTokenView {
     expires_ms: u64,
 }
 
+/// Handles `POST /v1/cluster/join-tokens`.
 pub(crate) async fn create_join_token(
     call: AdminCall<CreateJoinTokenRequest>,
 ) -> Result<CreatedResponse<JoinTokenView>, Problem> {
@@ -117,12 +123,12 @@ pub(crate) async fn create_join_token(
 }
 
 /// Parses the member's node ID in the request path.
-fn parse_node_id(call: &AdminCall) -> Result<NodeId, Problem> {
-    call.path_param(0).parse().map(NodeId).map_err(|_| not_found("member", "no-such-member"))
+fn parse_node_id(path: &NodePath) -> Result<NodeId, Problem> {
+    path.node.parse().map(NodeId).map_err(|_| not_found("member", "no-such-member"))
 }
 
 /// Parses a boolean query parameter, which defaults to false.
-fn parse_flag(call: &AdminCall, name: &str) -> Result<bool, Problem> {
+fn parse_flag(call: &ClusterCall, name: &str) -> Result<bool, Problem> {
     match call.query_param(name) {
         None | Some("false") => Ok(false),
         Some("true") => Ok(true),
@@ -132,8 +138,10 @@ fn parse_flag(call: &AdminCall, name: &str) -> Result<bool, Problem> {
 
 /// Removes a member. Unless the request states that the member was destroyed, the cluster key and the certificate
 /// authority are rotated, and the response contains the new recovery bundle.
-pub(crate) async fn remove(call: AdminCall) -> Result<OptionalResponse<RecoveryBundleResponse<200>>, Problem> {
-    let node = parse_node_id(&call)?;
+pub(crate) async fn remove(
+    call: AdminCall<EmptyBody, NodePath>,
+) -> Result<OptionalResponse<RecoveryBundleResponse<200>>, Problem> {
+    let node = parse_node_id(&call.path)?;
     let destroyed = parse_flag(&call, "destroyed")?;
     let bundle = call.running.control.remove(&call.request, node, destroyed).await.map_err(to_problem)?;
     tracing::info!(node = node.0, destroyed, by = call.caller.name(), "member removed");
@@ -161,6 +169,7 @@ pub(crate) struct FinishRotationResponse {
     left_behind: Vec<u64>,
 }
 
+/// Handles `POST /v1/cluster/finish-rotation`.
 pub(crate) async fn finish_rotation(call: AdminCall) -> Result<Json<FinishRotationResponse>, Problem> {
     let skipped = call.running.control.finish_rotation(&call.request).await.map_err(to_problem)?;
     let left_behind: Vec<u64> = skipped.into_iter().map(|node| node.0).collect();
@@ -175,6 +184,7 @@ pub(crate) struct TransferLeadershipResponse {
     leader: u64,
 }
 
+/// Handles `POST /v1/cluster/transfer`.
 pub(crate) async fn transfer_leadership(
     call: AdminCall<TransferLeadershipRequest>,
 ) -> Result<Json<TransferLeadershipResponse>, Problem> {
@@ -205,6 +215,7 @@ pub(crate) struct UpgradePlanView {
     hindrances: Vec<String>,
 }
 
+/// Handles `GET /v1/cluster/upgrade`.
 pub(crate) async fn plan_upgrade(call: AdminCall) -> Result<Json<UpgradePlanView>, Problem> {
     let plan = call.running.control.upgrade_plan();
     let next = (plan.level + 1..=plan.newest)
@@ -225,6 +236,7 @@ pub(crate) struct FinaliseUpgradeResponse {
     level: u32,
 }
 
+/// Handles `POST /v1/cluster/upgrade/finalise`.
 pub(crate) async fn finalise_upgrade(call: AdminCall) -> Result<Json<FinaliseUpgradeResponse>, Problem> {
     let level = call.running.control.raise_level(&call.request).await.map_err(to_problem)?;
     tracing::info!(cluster_level = level, by = call.caller.name(), "upgrade finalised");

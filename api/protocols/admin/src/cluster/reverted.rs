@@ -51,6 +51,7 @@ fn parse_cursor(text: &str) -> Option<RevertedKey> {
     Some((realm.to_owned(), incarnation.parse().ok()?, number.parse().ok()?))
 }
 
+/// Handles `GET /v1/cluster/reverted-restrictions`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRevertedRestrictionsResponse>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let cursor =
@@ -69,6 +70,7 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRevertedRestriction
     Ok(Json(ListRevertedRestrictionsResponse { restrictions: views.collect(), next }))
 }
 
+/// Handles `POST /v1/cluster/reverted-restrictions/acknowledge`.
 pub(crate) async fn acknowledge(call: AdminCall) -> Result<Json<AcknowledgeRevertedRestrictionsResponse>, Problem> {
     let result = call.transact(|tx| Ok(restore::acknowledge_reverted(tx, &call.caller)?.into_inner())).await?;
     Ok(Json(AcknowledgeRevertedRestrictionsResponse { acknowledged: result.value }))

@@ -28,6 +28,7 @@ pub(crate) struct ClusterStatsView {
     nodes: Vec<NodeStatsView>,
 }
 
+/// Handles `GET /v1/cluster/figures`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatsView>, Problem> {
     let responses = query_all_members(&*call.running.control, NodeQuery::Stats).await.into_iter();
     Ok(Json(ClusterStatsView {

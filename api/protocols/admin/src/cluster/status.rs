@@ -153,6 +153,7 @@ fn find_unreachable_certificate_logins(
     Ok(realm::list(view)?.iter().filter_map(finding).collect())
 }
 
+/// Handles `GET /v1/cluster`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Problem> {
     let status = call.running.control.status();
     // A node that cannot read its state still reports the rest of the status.

@@ -67,6 +67,7 @@ pub(crate) struct SupportBundleResponse {
     nodes: Vec<NodeSupportView>,
 }
 
+/// Handles `GET /v1/cluster/support`.
 pub(crate) async fn show(call: AdminCall) -> Result<Json<SupportBundleResponse>, Problem> {
     let control = &call.running.control;
     let reports = query_all_members(&**control, NodeQuery::SupportReport).await.into_iter();

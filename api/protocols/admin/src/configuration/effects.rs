@@ -1,6 +1,6 @@
 //! Describes the access that users lose through a plan step.
 
-use raft_store_core::{Read as _, Tx, View};
+use raft_store_core::{DAY_MS, Read as _, Tx, View};
 use serde_json::Value;
 use woad_admin_api::configuration::{ConfigSection, FieldDifference, PlanAction, PlanStep};
 use woad_authorization::role;
@@ -15,7 +15,6 @@ use super::section::GROUP_NAME;
 const MAX_COUNTED: usize = 1000;
 /// Maximum number of role holders to list by name.
 const MAX_NAMED: usize = 10;
-const DAY_MS: u64 = 86_400_000;
 
 /// Returns the entries of a list, or the words of a string.
 fn split_entries(value: &Value) -> Vec<&str> {
@@ -114,14 +113,14 @@ fn describe_change(
     let FieldDifference { field, from, to } = change;
     let (mut removed, remaining) = (split_entries(from), split_entries(to));
     removed.retain(|entry| !remaining.contains(entry));
-    let rule = |policy: &Value, rule: &str| policy.get("rule").is_some_and(|own| own == rule);
+    let rule = |policy: &Value, rule: &str| policy.get("rule").is_some_and(|item| item == rule);
     Ok(Some(match (section, field.as_str()) {
         (ConfigSection::ScopePolicies, _) => return describe_scope_policy(view, context, change),
         (ConfigSection::ExchangePolicies, _) if rule(from, "PERMIT") || rule(to, "DENY") => {
             "token exchanges that are permitted now may be denied".to_owned()
         }
         (ConfigSection::ApplicationPolicies, _) => {
-            "decisions may change: woadctl app-policy save --dry-run lists the users".to_owned()
+            "decisions may change: woadctl app-policy update --dry-run lists the users".to_owned()
         }
         (ConfigSection::Groups, GROUP_NAME) => {
             let [old_name, name] = [from, to].map(|name| name.as_str().unwrap_or_default());

@@ -5,13 +5,16 @@ use axum::Json;
 use bytes::Bytes;
 use http::StatusCode;
 use raft_store_core::Freshness;
+use serde::Deserialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::configuration::{
     APPLY, ApplyConfigResponse, ConfigItemsRequest, ConfigPlan, ConfigSectionPage, EXPORT, PLAN, SIMULATE,
 };
 use woad_http::form::parse_pairs;
+use woad_http::path::matches_template;
 use woad_http::{
     BearerCall, ErrorFormat, IncomingRequest, Problem, Rejection, RequirementKind, Route, RouteRequirement, Routes,
-    Services, TokenLocation, json,
+    Services, TokenLocation, WithPath, json,
 };
 use woad_identity::access::Permission;
 
@@ -19,6 +22,7 @@ use super::item::ConfigContext;
 use super::{apply, export, plan, simulate};
 use crate::call::{self, AdminCall, ClusterCall, bad_request};
 use crate::operations::OperationRegistry;
+use crate::path::SectionPath;
 
 fn build_operator_context(call: &ClusterCall) -> Result<ConfigContext, Problem> {
     let (services, caller, request) = (call.running.services.clone(), call.caller.clone(), call.request.clone());
@@ -27,44 +31,60 @@ fn build_operator_context(call: &ClusterCall) -> Result<ConfigContext, Problem> 
 
 pub(crate) fn add_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .with(EXPORT, |call: AdminCall| async move {
-            export::export_page(&build_operator_context(&call)?, call.path_param(1), call.query_param("after"))
-                .await
-                .map(Json)
-        })
-        .with(PLAN, |call: AdminCall<ConfigItemsRequest>| async move {
-            plan::plan(&build_operator_context(&call)?, &call.body).await.map(Json)
-        })
-        .with(SIMULATE, |call: AdminCall<ConfigItemsRequest>| async move {
-            simulate::simulate(&build_operator_context(&call)?, &call.body).await.map(Json)
-        })
-        .with(APPLY, |call: AdminCall<ConfigItemsRequest>| async move {
-            apply::apply(&build_operator_context(&call)?, &call.body).await.map(Json)
-        })
+        .with(EXPORT, export_as_operator)
+        .with(PLAN, plan_as_operator)
+        .with(SIMULATE, simulate_as_operator)
+        .with(APPLY, apply_as_operator)
+}
+
+/// Handles `GET /v1/realms/{realm}/configuration/sections/{section}`.
+async fn export_as_operator(call: AdminCall<EmptyBody, SectionPath>) -> Result<Json<ConfigSectionPage>, Problem> {
+    export::export_page(&build_operator_context(&call)?, &call.path.section, call.query_param("after")).await.map(Json)
+}
+
+/// Handles `POST /v1/realms/{realm}/configuration/plan`.
+async fn plan_as_operator(call: AdminCall<ConfigItemsRequest>) -> Result<Json<ConfigPlan>, Problem> {
+    plan::plan(&build_operator_context(&call)?, &call.body).await.map(Json)
+}
+
+/// Handles `POST /v1/realms/{realm}/configuration/simulate`.
+async fn simulate_as_operator(call: AdminCall<ConfigItemsRequest>) -> Result<Json<ConfigPlan>, Problem> {
+    simulate::simulate(&build_operator_context(&call)?, &call.body).await.map(Json)
+}
+
+/// Handles `POST /v1/realms/{realm}/configuration/apply`.
+async fn apply_as_operator(call: AdminCall<ConfigItemsRequest>) -> Result<Json<ApplyConfigResponse>, Problem> {
+    apply::apply(&build_operator_context(&call)?, &call.body).await.map(Json)
+}
+
+/// The path parameter that [`RealmCall`] reads itself.
+#[derive(Deserialize)]
+struct RealmPath {
+    realm: String,
 }
 
 /// A configuration request that is authenticated by an access token.
 struct RealmCall {
     context: ConfigContext,
-    section: String,
     after: Option<String>,
     body: Bytes,
 }
 
 impl RouteRequirement<Services> for RealmCall {
     const KIND: RequirementKind = RequirementKind::AccessToken;
+    const OWN_PATH_PARAMS: &'static [&'static str] = &["realm"];
+
+    fn accepts_template(template: &str) -> bool {
+        matches_template::<RealmPath>(template, &[])
+    }
 
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
         let mut call =
             BearerCall::authenticate(services, incoming, TokenLocation::Header, ErrorFormat::Problem).await?;
         let (caller, request) = (call.caller(), call.incoming.context.store_request());
-        let mut path = call
-            .incoming
-            .path_parameters()
-            .await
-            .map_err(|rejection| rejection.respond(ErrorFormat::Problem))?
-            .into_iter();
-        if !path.next().is_some_and(|realm_id| realm_id.eq_ignore_ascii_case(call.realm.key.as_str())) {
+        let RealmPath { realm } =
+            call.incoming.path().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?;
+        if !realm.eq_ignore_ascii_case(call.realm.key.as_str()) {
             return Err(Problem::new(
                 StatusCode::FORBIDDEN,
                 format!("This URL belongs to the realm {}", call.realm.key),
@@ -83,7 +103,7 @@ impl RouteRequirement<Services> for RealmCall {
                 .await?;
         }
         let body = call::read_body(&mut call.incoming).await?;
-        Ok(Self { context, section: path.next().unwrap_or_default(), after, body })
+        Ok(Self { context, after, body })
     }
 }
 
@@ -93,18 +113,25 @@ impl RealmCall {
     }
 }
 
-async fn export_with_token(_: Services, call: RealmCall) -> Result<Json<ConfigSectionPage>, Problem> {
-    export::export_page(&call.context, &call.section, call.after.as_deref()).await.map(Json)
+/// Handles `GET /v1/realms/{realm}/configuration/sections/{section}` for a caller with an access token.
+async fn export_with_token(
+    _: Services,
+    WithPath(call, path): WithPath<RealmCall, SectionPath>,
+) -> Result<Json<ConfigSectionPage>, Problem> {
+    export::export_page(&call.context, &path.section, call.after.as_deref()).await.map(Json)
 }
 
+/// Handles `POST /v1/realms/{realm}/configuration/plan` for a caller with an access token.
 async fn plan_with_token(_: Services, call: RealmCall) -> Result<Json<ConfigPlan>, Problem> {
     plan::plan(&call.context, &call.parse_items()?).await.map(Json)
 }
 
+/// Handles `POST /v1/realms/{realm}/configuration/simulate` for a caller with an access token.
 async fn simulate_with_token(_: Services, call: RealmCall) -> Result<Json<ConfigPlan>, Problem> {
     simulate::simulate(&call.context, &call.parse_items()?).await.map(Json)
 }
 
+/// Handles `POST /v1/realms/{realm}/configuration/apply` for a caller with an access token.
 async fn apply_with_token(_: Services, call: RealmCall) -> Result<Json<ApplyConfigResponse>, Problem> {
     apply::apply(&call.context, &call.parse_items()?).await.map(Json)
 }

@@ -139,7 +139,7 @@ fn run(
     let mut all: Vec<_> = items
         .iter()
         .zip(prepared)
-        .map(|(wanted, prepared)| SimulatedItem { desired: wanted, prepared, step: None, result: None })
+        .map(|(desired, prepared)| SimulatedItem { desired, prepared, step: None, result: None })
         .collect();
     for deletes in [false, true] {
         let mut pending: Vec<_> = all.iter_mut().filter(|item| item.desired.fields.is_none() == deletes).collect();
@@ -182,8 +182,8 @@ pub(super) async fn simulate(context: &ConfigContext, items: &ConfigItemsRequest
     let authorize = |view: &View<'_>| step::split_abort(context.authorize(view, Permission::Administer));
     store.view(&context.request, Freshness::Linearizable, authorize).await?.value?;
     let mut prepared = Vec::new();
-    for wanted in &items.items {
-        prepared.push(section::prepare(context, wanted).await);
+    for desired in &items.items {
+        prepared.push(section::prepare(context, desired).await);
     }
     let simulate =
         |view: &View<'_>| run_blocking(|| step::split_abort(run(view, context, &items.items, &prepared, deadline)));

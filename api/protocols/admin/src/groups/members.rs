@@ -4,7 +4,8 @@ use axum::Json;
 use raft_store_core::{AbortError, Freshness, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::group::MembershipPeriod as WireSpan;
+use woad_admin_api::EmptyBody;
+use woad_admin_api::group::MembershipPeriod as WireMembershipPeriod;
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
 use woad_identity::group::{self, MembershipPeriod, Memberships};
@@ -14,6 +15,7 @@ use woad_identity::{GroupId, UserId};
 
 use super::{change_group, read_group};
 use crate::call::{AdminCall, bad_request};
+use crate::path::{GroupPath, GroupUserPath};
 use crate::users::UserRef;
 
 /// Maximum number of members per page.
@@ -68,11 +70,12 @@ pub(crate) struct GroupMemberPage {
     next: Option<String>,
 }
 
-pub(crate) async fn list_members(call: AdminCall) -> Result<Json<GroupMemberPage>, Problem> {
+/// Handles `GET /v1/realms/{realm}/groups/{group}/members`.
+pub(crate) async fn list_members(call: AdminCall<EmptyBody, GroupPath>) -> Result<Json<GroupMemberPage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after =
         call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
-    let page = read_group(&call, |access, group| {
+    let page = read_group(&call, &call.path, |access, group| {
         let found = access.members(group.key.1, after, count)?;
         let next = found.last().filter(|_| found.len() == count).map(|last| last.key.1.to_string());
         let mut members = Vec::with_capacity(found.len());
@@ -98,12 +101,15 @@ pub(crate) struct AddMemberResponse {
     added: bool,
 }
 
-pub(crate) async fn add_member(call: AdminCall<WireSpan>) -> Result<Json<AddMemberResponse>, Problem> {
+/// Handles `PUT /v1/realms/{realm}/groups/{group}/members/{user}`.
+pub(crate) async fn add_member(
+    call: AdminCall<WireMembershipPeriod, GroupUserPath>,
+) -> Result<Json<AddMemberResponse>, Problem> {
     // Without a body, an existing membership keeps its start and end.
-    let WireSpan { starts_ms, ends_ms } = call.body;
+    let WireMembershipPeriod { starts_ms, ends_ms } = call.body;
     let validity = (!call.bytes.is_empty()).then_some(MembershipPeriod { starts_ms, ends_ms });
-    let user_ref = UserRef::parse(call.path_param(2))?;
-    let added = change_group(&call, |tx, realm, group| {
+    let user_ref = UserRef::parse(&call.path.user)?;
+    let added = change_group(&call, &call.path.group, |tx, realm, group| {
         let access = call.authorize_read(tx, realm)?;
         let user = user_ref.load(access)?;
         let added = access.membership(user.key.1, group)?.is_none();
@@ -117,9 +123,10 @@ pub(crate) async fn add_member(call: AdminCall<WireSpan>) -> Result<Json<AddMemb
     Ok(Json(AddMemberResponse { group: group.to_string(), group_name, member, added }))
 }
 
-pub(crate) async fn remove_member(call: AdminCall) -> Result<(), Problem> {
-    let user_ref = UserRef::parse(call.path_param(2))?;
-    let removed = change_group(&call, |tx, realm, group| {
+/// Handles `DELETE /v1/realms/{realm}/groups/{group}/members/{user}`.
+pub(crate) async fn remove_member(call: AdminCall<EmptyBody, GroupUserPath>) -> Result<(), Problem> {
+    let user_ref = UserRef::parse(&call.path.user)?;
+    let removed = change_group(&call, &call.path.group, |tx, realm, group| {
         let user = user_ref.load(call.authorize_read(tx, realm)?)?.key.1;
         Ok(group::remove_member(tx, realm, user, group, &call.caller).into_result()?)
     });
@@ -155,14 +162,20 @@ fn load_managers(access: ReadAccess<'_, impl Read>, group: GroupId) -> Result<Ve
     Ok(managers)
 }
 
-pub(crate) async fn list_managers(call: AdminCall) -> Result<Json<GroupManagersResponse>, Problem> {
-    let managers = read_group(&call, |access, group| load_managers(access, group.key.1));
+/// Handles `GET /v1/realms/{realm}/groups/{group}/managers`.
+pub(crate) async fn list_managers(
+    call: AdminCall<EmptyBody, GroupPath>,
+) -> Result<Json<GroupManagersResponse>, Problem> {
+    let managers = read_group(&call, &call.path, |access, group| load_managers(access, group.key.1));
     Ok(Json(GroupManagersResponse { managers: managers.await?, added: None }))
 }
 
-pub(crate) async fn add_manager(call: AdminCall) -> Result<Json<GroupManagersResponse>, Problem> {
-    let user_ref = UserRef::parse(call.path_param(2))?;
-    let result = change_group(&call, |tx, realm, group| {
+/// Handles `PUT /v1/realms/{realm}/groups/{group}/managers/{user}`.
+pub(crate) async fn add_manager(
+    call: AdminCall<EmptyBody, GroupUserPath>,
+) -> Result<Json<GroupManagersResponse>, Problem> {
+    let user_ref = UserRef::parse(&call.path.user)?;
+    let result = change_group(&call, &call.path.group, |tx, realm, group| {
         let access = call.authorize_read(tx, realm)?;
         let user = user_ref.load(access)?.key.1;
         let added = access.managers(group)?.iter().all(|manager| manager.key.2 != user);
@@ -177,9 +190,10 @@ pub(crate) async fn add_manager(call: AdminCall) -> Result<Json<GroupManagersRes
     Ok(Json(GroupManagersResponse { managers: managers.await?, added: Some(added) }))
 }
 
-pub(crate) async fn remove_manager(call: AdminCall) -> Result<(), Problem> {
-    let user_ref = UserRef::parse(call.path_param(2))?;
-    let removed = change_group(&call, |tx, realm, group| {
+/// Handles `DELETE /v1/realms/{realm}/groups/{group}/managers/{user}`.
+pub(crate) async fn remove_manager(call: AdminCall<EmptyBody, GroupUserPath>) -> Result<(), Problem> {
+    let user_ref = UserRef::parse(&call.path.user)?;
+    let removed = change_group(&call, &call.path.group, |tx, realm, group| {
         let user = user_ref.load(call.authorize_read(tx, realm)?)?.key.1;
         Ok(group::remove_manager(tx, realm, group, user, &call.caller).into_result()?)
     });

@@ -7,7 +7,7 @@ use raft_store_core::{AbortError, Freshness, Read, StoreResponse, StoredRecord, 
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::group::{CreateGroupRequest, MoveGroupRequest, SHOW, UpdateGroupRequest};
-use woad_admin_api::{JsonObject, user as wire};
+use woad_admin_api::{EmptyBody, JsonObject, user as wire};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::access::ReadAccess;
@@ -17,6 +17,7 @@ use woad_identity::user::Label;
 use woad_identity::{DomainError, GroupId, RealmId, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::path::GroupPath;
 use crate::responses::CreatedResponse;
 use crate::users::{BY_NAME, to_api_part, to_record_parts};
 
@@ -164,9 +165,10 @@ impl GroupDetailsView {
 /// Changes the group in the request path, or its members or managers, in one transaction.
 async fn change_group<T: Send>(
     call: &ClusterCall,
+    name_or_id: &str,
     mut steps: impl FnMut(&mut Tx<'_>, &RealmId, GroupId) -> Result<T, HandlerError<Problem>> + Send,
 ) -> Result<StoreResponse<(GroupId, T)>, Problem> {
-    let group_ref = GroupRef::parse(call.path_param(1))?;
+    let group_ref = GroupRef::parse(name_or_id)?;
     call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let id = group_ref.load(call.authorize_read(tx, &realm)?)?.key.1;
@@ -178,9 +180,10 @@ async fn change_group<T: Send>(
 /// Reads the group in the request path.
 async fn read_group<T: Send>(
     call: &ClusterCall,
+    path: &GroupPath,
     mut read_fn: impl FnMut(ReadAccess<'_, View<'_>>, StoredRecord<Groups>) -> Result<T, AbortError> + Send,
 ) -> Result<T, Problem> {
-    let group_ref = GroupRef::parse(call.path_param(1))?;
+    let group_ref = GroupRef::parse(&path.group)?;
     call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
@@ -201,9 +204,10 @@ async fn load_view(call: &ClusterCall, id: GroupId, freshness: Freshness) -> Res
 /// Changes the group in the request path, and returns the updated group.
 async fn change_and_show<T: Send>(
     call: &ClusterCall,
+    path: &GroupPath,
     steps: impl FnMut(&mut Tx<'_>, &RealmId, GroupId) -> Result<T, HandlerError<Problem>> + Send,
 ) -> Result<Json<GroupView>, Problem> {
-    let result = change_group(call, steps).await?;
+    let result = change_group(call, &path.group, steps).await?;
     load_view(call, result.value.0, Freshness::AtLeast(result.revision)).await.map(Json)
 }
 
@@ -211,6 +215,7 @@ fn to_labels(labels: &[JsonObject<wire::Label>]) -> Vec<Label> {
     to_record_parts(labels)
 }
 
+/// Handles `POST /v1/realms/{realm}/groups`.
 pub(crate) async fn create(call: AdminCall<CreateGroupRequest>) -> Result<CreatedResponse<GroupView>, Problem> {
     let (realm, body) = (call.realm_id()?, &call.body);
     let bad_id = |_| bad_request("id must be a UUID").with_kind("invalid-group");
@@ -304,6 +309,7 @@ pub(crate) struct GroupPage {
     next: Option<String>,
 }
 
+/// Handles `GET /v1/realms/{realm}/groups`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<GroupPage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after =
@@ -343,7 +349,7 @@ fn build_tree(
     remaining: &mut usize,
 ) -> Result<Vec<GroupTreeNode>, HandlerError<Problem>> {
     let mut found = access.subgroups(above)?;
-    found.sort_by(|one, other| one.row.name.cmp(&other.row.name));
+    found.sort_by(|left, right| left.row.name.cmp(&right.row.name));
     *remaining = remaining.checked_sub(found.len()).ok_or_else(|| {
         Problem::new(
             http::StatusCode::CONFLICT,
@@ -358,6 +364,7 @@ fn build_tree(
     found.into_iter().map(to_node).collect()
 }
 
+/// Handles `GET /v1/realms/{realm}/group-tree`.
 pub(crate) async fn show_tree(call: AdminCall) -> Result<Json<GroupTreeView>, Problem> {
     let below = call.query_param("below").map(GroupRef::parse_lenient);
     let tree = call.read(|view| {
@@ -369,11 +376,13 @@ pub(crate) async fn show_tree(call: AdminCall) -> Result<Json<GroupTreeView>, Pr
     tree.await.map(Json)
 }
 
-pub(crate) async fn show(call: AdminCall) -> Result<Json<GroupDetailsView>, Problem> {
-    read_group(&call, |access, group| GroupDetailsView::load(access, &group)).await.map(Json)
+/// Handles `GET /v1/realms/{realm}/groups/{group}`.
+pub(crate) async fn show(call: AdminCall<EmptyBody, GroupPath>) -> Result<Json<GroupDetailsView>, Problem> {
+    read_group(&call, &call.path, |access, group| GroupDetailsView::load(access, &group)).await.map(Json)
 }
 
-pub(crate) async fn update(call: AdminCall<UpdateGroupRequest>) -> Result<Json<GroupView>, Problem> {
+/// Handles `PATCH /v1/realms/{realm}/groups/{group}`.
+pub(crate) async fn update(call: AdminCall<UpdateGroupRequest, GroupPath>) -> Result<Json<GroupView>, Problem> {
     let (body, if_revision) = (call.body.clone(), call.if_match()?);
     let patch = GroupPatch {
         name: body.leaf,
@@ -382,28 +391,37 @@ pub(crate) async fn update(call: AdminCall<UpdateGroupRequest>) -> Result<Json<G
         attributes: body.attributes.as_deref().map(to_record_parts),
         external_id: body.external_id,
     };
-    let changed = change_and_show(&call, |tx, realm, id| {
+    let changed = change_and_show(&call, &call.path, |tx, realm, id| {
         Ok(group::update(tx, realm, id, &patch, if_revision, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
-    change_group(&call, |tx, realm, id| Ok(group::delete(tx, realm, id, &call.caller).into_result()?)).await?;
+/// Handles `DELETE /v1/realms/{realm}/groups/{group}`.
+pub(crate) async fn delete(call: AdminCall<EmptyBody, GroupPath>) -> Result<(), Problem> {
+    change_group(
+        &call,
+        &call.path.group,
+        |tx, realm, id| Ok(group::delete(tx, realm, id, &call.caller).into_result()?),
+    )
+    .await?;
     Ok(())
 }
 
-pub(crate) async fn set_parent(call: AdminCall<MoveGroupRequest>) -> Result<Json<GroupView>, Problem> {
+/// Handles `PUT /v1/realms/{realm}/groups/{group}/parent`.
+pub(crate) async fn set_parent(call: AdminCall<MoveGroupRequest, GroupPath>) -> Result<Json<GroupView>, Problem> {
     let above = GroupRef::parse_lenient(&call.body.parent);
-    let moved = change_and_show(&call, |tx, realm, id| {
+    let moved = change_and_show(&call, &call.path, |tx, realm, id| {
         let above = above.find(call.authorize_read(tx, realm)?)?.ok_or_else(|| parent_not_found(&call.body.parent))?;
         Ok(group::set_parent(tx, realm, id, Some(above.key.1), &call.caller).into_result()?)
     });
     moved.await
 }
 
-pub(crate) async fn move_to_top(call: AdminCall) -> Result<Json<GroupView>, Problem> {
-    let moved =
-        change_and_show(&call, |tx, realm, id| Ok(group::set_parent(tx, realm, id, None, &call.caller).into_result()?));
+/// Handles `DELETE /v1/realms/{realm}/groups/{group}/parent`.
+pub(crate) async fn move_to_top(call: AdminCall<EmptyBody, GroupPath>) -> Result<Json<GroupView>, Problem> {
+    let moved = change_and_show(&call, &call.path, |tx, realm, id| {
+        Ok(group::set_parent(tx, realm, id, None, &call.caller).into_result()?)
+    });
     moved.await
 }

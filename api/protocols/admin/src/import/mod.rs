@@ -263,6 +263,7 @@ impl Importer<'_, '_, '_> {
     }
 }
 
+/// Handles `POST /v1/realms/{realm}/import`.
 pub(crate) async fn import_records(
     call: AdminCall<ImportRecordsRequest>,
 ) -> Result<Json<ImportRecordsResponse>, Problem> {

@@ -32,7 +32,7 @@ impl Importer<'_, '_, '_> {
             family_name: imported.family.clone(),
             email: imported.email.clone(),
             notes: imported.notes.clone(),
-            values: Some(affiliation).filter(|given| !given.value.is_empty()).into_iter().collect(),
+            values: Some(affiliation).filter(|item| !item.value.is_empty()).into_iter().collect(),
             certificate,
             account_elsewhere: imported.linked.as_ref().map(identity::to_linked_identity),
             labels: to_record_parts(&imported.labels),

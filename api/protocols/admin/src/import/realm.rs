@@ -78,13 +78,13 @@ impl Importer<'_, '_, '_> {
         }
     }
 
-    pub(super) fn import_aup(&mut self, given: &SetAupRequest, since_ms: u64) -> Result<ImportedRecord, ImportError> {
+    pub(super) fn import_aup(&mut self, input: &SetAupRequest, since_ms: u64) -> Result<ImportedRecord, ImportError> {
         if aup::get(self.tx, &self.realm.key)?.is_some() {
             return Err(reject("the realm already has an acceptable use policy"));
         }
-        let patch = crate::aup::build_patch(given)?;
+        let patch = crate::aup::build_patch(input)?;
         ImportedRecord::from_create_result(
-            import::rules(self.tx, &self.realm.key, (&patch, since_ms), self.caller).into_result(),
+            import::aup(self.tx, &self.realm.key, (&patch, since_ms), self.caller).into_result(),
         )
     }
 
@@ -113,21 +113,21 @@ impl Importer<'_, '_, '_> {
         Ok(ImportedRecord::default())
     }
 
-    pub(super) fn import_scope_policy(&mut self, given: &ScopePolicyRequest) -> Result<ImportedRecord, ImportError> {
-        let user = given.user.as_deref().map(|key| self.resolve_user(key)).transpose()?.map(|id| id.to_string());
-        let group = given.group.as_deref().map(|key| self.resolve_group(key)).transpose()?.map(|id| id.to_string());
+    pub(super) fn import_scope_policy(&mut self, input: &ScopePolicyRequest) -> Result<ImportedRecord, ImportError> {
+        let user = input.user.as_deref().map(|key| self.resolve_user(key)).transpose()?.map(|id| id.to_string());
+        let group = input.group.as_deref().map(|key| self.resolve_group(key)).transpose()?.map(|id| id.to_string());
         let fields = crate::scope_policies::parse_fields(
-            &ScopePolicyRequest { user, group, ..given.clone() },
+            &ScopePolicyRequest { user, group, ..input.clone() },
             self.call.authorize_read(self.tx, &self.realm.key)?,
         )?;
         ImportedRecord::from_create_result(policy::create(self.tx, &self.realm.key, &fields, self.caller).into_result())
     }
 
-    pub(super) fn import_exchange_policy(&mut self, given: &ExchangePolicy) -> Result<ImportedRecord, ImportError> {
-        for client in given.from.iter().chain(&given.to) {
+    pub(super) fn import_exchange_policy(&mut self, input: &ExchangePolicy) -> Result<ImportedRecord, ImportError> {
+        for client in input.from.iter().chain(&input.to) {
             self.resolve_client(client)?;
         }
-        let fields = crate::exchange_policies::parse_fields(given)?;
+        let fields = crate::exchange_policies::parse_fields(input)?;
         ImportedRecord::from_create_result(
             exchange::create(self.tx, &self.realm.key, &fields, self.caller).into_result(),
         )

@@ -96,11 +96,11 @@ fn drop_invalid_fields(fields: &UserFields, notes: &mut Vec<String>) -> UserPatc
 
 /// Parses a certificate. If the PEM text and the names disagree, the names win, as they did at the source. Old rows
 /// have PEM text and no issuer.
-fn parse_certificate(given: &Certificate) -> Result<user::NewCertificate, Problem> {
-    let by_names = || identity::parse_certificate(&Certificate { pem: String::new(), ..given.clone() });
+fn parse_certificate(input: &Certificate) -> Result<user::NewCertificate, Problem> {
+    let by_names = || identity::parse_certificate(&Certificate { pem: String::new(), ..input.clone() });
     let by_pem =
-        || identity::parse_certificate(&Certificate { subject: String::new(), issuer: String::new(), ..given.clone() });
-    identity::parse_certificate(given).or_else(|_| if given.issuer.is_empty() { by_pem() } else { by_names() })
+        || identity::parse_certificate(&Certificate { subject: String::new(), issuer: String::new(), ..input.clone() });
+    identity::parse_certificate(input).or_else(|_| if input.issuer.is_empty() { by_pem() } else { by_names() })
 }
 
 fn parse_factors(imported: &ImportedUser) -> Result<ImportedFactors, ImportError> {

@@ -359,7 +359,7 @@ async fn user_with_a_role_keeps_access_no_longer_than_the_last_state_allowed() {
     assert_eq!([ends("ann").await, ends("bob").await], [(false, Some(END)), (true, Some(LATER))]);
     let held = new.request("GET /held-end-dates").await.json();
     let held: Vec<_> =
-        held["held"].as_array().unwrap().iter().map(|one| json!([one["user_name"], one["extended_ms"]])).collect();
+        held["held"].as_array().unwrap().iter().map(|item| json!([item["user_name"], item["extended_ms"]])).collect();
     assert_eq!(held, [json!(["bob", LATER]), json!(["bob", LATER])]);
     new.run("POST /held-end-dates/apply").await;
     assert_eq!(ends("bob").await, (false, Some(END)));
@@ -420,8 +420,8 @@ DELETE /groups/name:gone
     .await;
     let reverted = past.restore(&last, true).await.list_reverted().await;
     let is_listed = |user: Option<&str>, parts: &[&str]| {
-        let mut changes = reverted.iter().filter(|one| one["user_name"].as_str() == user);
-        changes.any(|one| parts.iter().all(|part| one["change"].as_str().unwrap().contains(part)))
+        let mut changes = reverted.iter().filter(|item| item["user_name"].as_str() == user);
+        changes.any(|item| parts.iter().all(|part| item["change"].as_str().unwrap().contains(part)))
     };
     for change in ["emails", "removed from staff"] {
         assert!(is_listed(Some("dan"), &["before the deletion", change]), "{reverted:?}");

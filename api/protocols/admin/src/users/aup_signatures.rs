@@ -4,6 +4,7 @@ use axum::Json;
 use raft_store_core::{Freshness, Read as _, StoredRecord, Timestamp};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::aup::RecordSignatureRequest;
 use woad_http::Problem;
 use woad_identity::UserId;
@@ -14,6 +15,7 @@ use woad_identity::user::{self, Users};
 use super::{MAX_PAGE, change_user};
 use crate::aup::aup_not_found;
 use crate::call::{AdminCall, ClusterCall, bad_request};
+use crate::path::UserPath;
 
 /// Maximum number of users to scan for one page.
 const MAX_SCANNED: usize = 10_000;
@@ -115,18 +117,20 @@ async fn load_view(call: &ClusterCall, id: UserId, freshness: Freshness) -> Resu
     signature.await.map(Json)
 }
 
-pub(crate) async fn sign(call: AdminCall<RecordSignatureRequest>) -> Result<Json<AupSignatureView>, Problem> {
+/// Handles `PUT /v1/realms/{realm}/users/{user}/rules-signature`.
+pub(crate) async fn sign(call: AdminCall<RecordSignatureRequest, UserPath>) -> Result<Json<AupSignatureView>, Problem> {
     let at_ms = call.body.signed_ms;
-    let result = change_user(&call, |tx, realm, id| {
+    let result = change_user(&call, &call.path.user, |tx, realm, id| {
         Ok(aup::sign_on_behalf(tx, &realm.key, id, at_ms, &call.caller).into_result()?)
     });
     let result = result.await?;
     load_view(&call, result.value.0, Freshness::AtLeast(result.revision)).await
 }
 
-pub(crate) async fn request_signature(call: AdminCall) -> Result<Json<AupSignatureView>, Problem> {
+/// Handles `DELETE /v1/realms/{realm}/users/{user}/rules-signature`.
+pub(crate) async fn request_signature(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<AupSignatureView>, Problem> {
     let random = call.random_bytes()?;
-    let requested = change_user(&call, |tx, realm, id| {
+    let requested = change_user(&call, &call.path.user, |tx, realm, id| {
         Ok(woad_enrolment::aup::request_signature(tx, realm, id, random, &call.caller).into_result()?)
     });
     let result = requested.await?;

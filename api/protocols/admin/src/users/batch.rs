@@ -36,6 +36,7 @@ fn decode_outcomes(encoded: &str) -> Vec<&'static str> {
     encoded.chars().map(outcome).collect()
 }
 
+/// Handles `POST /v1/realms/{realm}/users/batch`.
 pub(crate) async fn create(call: AdminCall<CreateUsersRequest>) -> Result<Json<CreateUsersResponse>, Problem> {
     let users = &call.body.users;
     if !(1..=MAX_BATCH_SIZE).contains(&users.len()) {

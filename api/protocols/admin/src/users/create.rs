@@ -197,6 +197,7 @@ impl UserCreationPlan {
     }
 }
 
+/// Handles `POST /v1/realms/{realm}/users`.
 pub(crate) async fn create(call: AdminCall<UserFields>) -> Result<CreatedResponse<UserView>, Problem> {
     let (realm_id, realm) = read_realm(&call).await?;
     let key = call.idempotency_key_for_body(realm_id.as_str(), &strip_password(&call.bytes))?;
@@ -253,6 +254,7 @@ fn create_administrator_in_tx(
     PasswordLinkView::create(tx, &realm, id, (LinkKind::FirstAdministrator, token, MAX_LIFETIME), caller)
 }
 
+/// Handles `POST /v1/realms/{realm}/administrators`.
 pub(crate) async fn create_administrator(
     call: AdminCall<CreateAdministratorRequest>,
 ) -> Result<CreatedResponse<CreateAdministratorResponse>, Problem> {

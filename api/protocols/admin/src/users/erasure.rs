@@ -5,6 +5,7 @@ use raft_store_core::{Freshness, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::erasure::ReadmitUserRequest;
 use woad_http::Problem;
 use woad_http::data_export::export_user_data;
@@ -14,6 +15,7 @@ use woad_identity::step::TransactionStep;
 
 use super::{UserRef, user_not_found};
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::path::{ErasurePath, UserPath};
 
 /// Maximum number of erasures per page.
 const MAX_PAGE: usize = 500;
@@ -66,8 +68,8 @@ pub(super) fn is_requested(call: &ClusterCall) -> Result<bool, Problem> {
 }
 
 /// Erases the user in the request path. A user who was already deleted must be specified by ID.
-pub(super) async fn erase(call: &ClusterCall) -> Result<Json<ErasureView>, Problem> {
-    let (user_ref, pseudonym) = (UserRef::parse(call.path_param(1))?, UserId::from_random(call.random_bytes()?));
+pub(super) async fn erase(call: &ClusterCall, path: &UserPath) -> Result<Json<ErasureView>, Problem> {
+    let (user_ref, pseudonym) = (UserRef::parse(&path.user)?, UserId::from_random(call.random_bytes()?));
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let id = match &user_ref {
@@ -90,8 +92,9 @@ fn erasure_not_found() -> Problem {
     not_found("erasure", "no-such-erasure")
 }
 
-pub(crate) async fn show(call: AdminCall) -> Result<Json<ErasureView>, Problem> {
-    let id = UserId::parse(call.path_param(1)).map_err(|_| erasure_not_found())?;
+/// Handles `GET /v1/realms/{realm}/erasures/{erasure}`.
+pub(crate) async fn show(call: AdminCall<EmptyBody, ErasurePath>) -> Result<Json<ErasureView>, Problem> {
+    let id = UserId::parse(&call.path.erasure).map_err(|_| erasure_not_found())?;
     load_view(&call, id, Freshness::Linearizable).await
 }
 
@@ -104,6 +107,7 @@ pub(crate) struct ErasurePage {
     next: Option<String>,
 }
 
+/// Handles `GET /v1/realms/{realm}/erasures`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ErasurePage>, Problem> {
     let limit = call.page_size(MAX_PAGE)?;
     let after = call
@@ -127,6 +131,7 @@ pub(crate) struct ReadmitUserResponse {
     erasures: Vec<String>,
 }
 
+/// Handles `POST /v1/realms/{realm}/readmissions`.
 pub(crate) async fn readmit(call: AdminCall<ReadmitUserRequest>) -> Result<Json<ReadmitUserResponse>, Problem> {
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
@@ -135,8 +140,9 @@ pub(crate) async fn readmit(call: AdminCall<ReadmitUserRequest>) -> Result<Json<
     Ok(Json(ReadmitUserResponse { erasures: result.await?.value.iter().map(ToString::to_string).collect() }))
 }
 
-pub(crate) async fn export_data(call: AdminCall) -> Result<Json<Value>, Problem> {
-    let user_ref = UserRef::parse(call.path_param(1))?;
+/// Handles `GET /v1/realms/{realm}/users/{user}/data`.
+pub(crate) async fn export_data(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<Value>, Problem> {
+    let user_ref = UserRef::parse(&call.path.user)?;
     let found = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let id = user_ref.load(call.authorize_read(view, &realm)?)?.key.1;

@@ -3,12 +3,14 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_http::Problem;
 use woad_identity::factor;
 use woad_identity::step::TransactionStep;
 
 use super::{change_user, read_user};
 use crate::call::AdminCall;
+use crate::path::UserPath;
 
 /// An authenticator app or a passkey.
 #[derive(Serialize, JsonSchema)]
@@ -37,8 +39,9 @@ pub(crate) struct ListFactorsResponse {
     recovery_codes: usize,
 }
 
-pub(crate) async fn list(call: AdminCall) -> Result<Json<ListFactorsResponse>, Problem> {
-    let all = read_user(&call, |access, user| access.factors(user.key.1)).await?;
+/// Handles `GET /v1/realms/{realm}/users/{user}/factors`.
+pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<ListFactorsResponse>, Problem> {
+    let all = read_user(&call, &call.path, |access, user| access.factors(user.key.1)).await?;
     let app = all.app.iter().map(|app| FactorView {
         kind: "app",
         name: String::new(),
@@ -58,8 +61,11 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListFactorsResponse>, P
     Ok(Json(ListFactorsResponse { factors: app.chain(passkeys).collect(), recovery_codes: all.recovery_codes.len() }))
 }
 
-pub(crate) async fn reset(call: AdminCall) -> Result<(), Problem> {
-    change_user(&call, |tx, realm, id| Ok(factor::reset(tx, &realm.key, id, &call.caller).into_result()?))
-        .await
-        .map(drop)
+/// Handles `DELETE /v1/realms/{realm}/users/{user}/factors`.
+pub(crate) async fn reset(call: AdminCall<EmptyBody, UserPath>) -> Result<(), Problem> {
+    change_user(&call, &call.path.user, |tx, realm, id| {
+        Ok(factor::reset(tx, &realm.key, id, &call.caller).into_result()?)
+    })
+    .await
+    .map(drop)
 }

@@ -194,11 +194,13 @@ async fn load_page(call: &ClusterCall) -> Result<(Vec<(HeldEndDateKey, HeldEndDa
     .await
 }
 
+/// Handles `GET /v1/realms/{realm}/held-end-dates`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<HeldEndDatePage>, Problem> {
     let (held, next) = load_page(&call).await?;
     Ok(Json(HeldEndDatePage { held: held.into_iter().map(|(_, view)| view).collect(), next }))
 }
 
+/// Handles `POST /v1/realms/{realm}/held-end-dates/apply`.
 pub(crate) async fn apply(call: AdminCall) -> Result<Json<ResolveHeldEndDatesResponse>, Problem> {
     resolve_page(&call, |tx, key, caller| match key {
         HeldEndDateKey::Date(key) => restore::apply_held_end_date(tx, key, caller).into_result(),
@@ -207,6 +209,7 @@ pub(crate) async fn apply(call: AdminCall) -> Result<Json<ResolveHeldEndDatesRes
     .await
 }
 
+/// Handles `POST /v1/realms/{realm}/held-end-dates/drop`.
 pub(crate) async fn drop_held(call: AdminCall) -> Result<Json<ResolveHeldEndDatesResponse>, Problem> {
     resolve_page(&call, |tx, key, caller| match key {
         HeldEndDateKey::Date(key) => restore::drop_held_end_date(tx, key, caller).into_result().map(|()| false),

@@ -17,6 +17,7 @@ use woad_identity::{DomainError, RealmId, UserId};
 use super::conflicts::UniqueValue;
 use super::{PROVENANCE, UserView, change_and_show};
 use crate::call::{AdminCall, ClusterCall};
+use crate::path::UserPath;
 
 /// The prefix that OpenSSH writes before a fingerprint.
 const FINGERPRINT_PREFIX: &str = "SHA256:";
@@ -130,50 +131,56 @@ impl IdentityLinker<'_, '_, '_> {
     }
 }
 
-pub(crate) async fn add_certificate(call: AdminCall<Certificate>) -> Result<Json<UserView>, Problem> {
+/// Handles `POST /v1/realms/{realm}/users/{user}/certificates`.
+pub(crate) async fn add_certificate(call: AdminCall<Certificate, UserPath>) -> Result<Json<UserView>, Problem> {
     let new = parse_certificate(&call.body)?;
-    let changed = change_and_show(&call, |tx, realm, id| {
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
         IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_certificate(&new)
     });
     changed.await
 }
 
-pub(crate) async fn remove_certificate(call: AdminCall<Certificate>) -> Result<Json<UserView>, Problem> {
+/// Handles `POST /v1/realms/{realm}/users/{user}/certificates/remove`.
+pub(crate) async fn remove_certificate(call: AdminCall<Certificate, UserPath>) -> Result<Json<UserView>, Problem> {
     let known = parse_certificate(&call.body)?;
-    let changed = change_and_show(&call, |tx, realm, id| {
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
         Ok(user::remove_certificate(tx, &realm.key, id, &known.identity, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn add_ssh_key(call: AdminCall<SshKey>) -> Result<Json<UserView>, Problem> {
+/// Handles `POST /v1/realms/{realm}/users/{user}/ssh-keys`.
+pub(crate) async fn add_ssh_key(call: AdminCall<SshKey, UserPath>) -> Result<Json<UserView>, Problem> {
     let new = parse_ssh_key(&call.body)?;
-    let changed = change_and_show(&call, |tx, realm, id| {
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
         IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_ssh_key(&new)
     });
     changed.await
 }
 
-pub(crate) async fn remove_ssh_key(call: AdminCall<RemoveSshKeyRequest>) -> Result<Json<UserView>, Problem> {
+/// Handles `POST /v1/realms/{realm}/users/{user}/ssh-keys/remove`.
+pub(crate) async fn remove_ssh_key(call: AdminCall<RemoveSshKeyRequest, UserPath>) -> Result<Json<UserView>, Problem> {
     let fingerprint = &call.body.fingerprint;
     let fingerprint = fingerprint.strip_prefix(FINGERPRINT_PREFIX).unwrap_or(fingerprint);
-    let changed = change_and_show(&call, |tx, realm, id| {
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
         Ok(user::remove_ssh_key(tx, &realm.key, id, fingerprint, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn link(call: AdminCall<LinkedAccount>) -> Result<Json<UserView>, Problem> {
+/// Handles `POST /v1/realms/{realm}/users/{user}/linked`.
+pub(crate) async fn link(call: AdminCall<LinkedAccount, UserPath>) -> Result<Json<UserView>, Problem> {
     let new = to_linked_identity(&call.body);
-    let changed = change_and_show(&call, |tx, realm, id| {
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
         IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.link_account(&new)
     });
     changed.await
 }
 
-pub(crate) async fn unlink(call: AdminCall<LinkedAccount>) -> Result<Json<UserView>, Problem> {
+/// Handles `POST /v1/realms/{realm}/users/{user}/linked/remove`.
+pub(crate) async fn unlink(call: AdminCall<LinkedAccount, UserPath>) -> Result<Json<UserView>, Problem> {
     let known = to_linked_identity(&call.body);
-    let changed = change_and_show(&call, |tx, realm, id| {
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
         Ok(user::unlink_identity(tx, &realm.key, id, &known, &call.caller).into_result()?)
     });
     changed.await

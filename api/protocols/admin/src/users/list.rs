@@ -27,6 +27,7 @@ pub(crate) struct UserPage {
     total: Option<usize>,
 }
 
+/// Handles `GET /v1/realms/{realm}/users`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<UserPage>, Problem> {
     let is_ordered =
         ["search", "status", "authority", "sort", "reverse"].iter().any(|name| call.query_param(name).is_some());

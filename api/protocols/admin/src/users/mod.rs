@@ -20,6 +20,7 @@ pub(crate) mod sessions;
 
 use axum::Json;
 use raft_store_core::{AbortError, Freshness, Read, StoreResponse, StoredRecord, Tx, View};
+use woad_admin_api::EmptyBody;
 use woad_admin_api::user::{SetEndTimeRequest, SetValueRequest, UserFields};
 use woad_http::Problem;
 use woad_identity::access::ReadAccess;
@@ -29,6 +30,7 @@ use woad_identity::user::{self, Attribute, Authority, Label, Provenance, Users};
 use woad_identity::{RealmId, UserId};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::path::{UserAttributePath, UserAuthorityPath, UserLabelPath, UserPath};
 use crate::responses::OptionalResponse;
 use conflicts::UniqueValue;
 use erasure::ErasureView;
@@ -83,9 +85,10 @@ fn user_not_found() -> Problem {
 /// Changes the user in the request path, in one transaction.
 async fn change_user<T: Send>(
     call: &ClusterCall,
+    name_or_id: &str,
     mut steps: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>, UserId) -> Result<T, HandlerError<Problem>> + Send,
 ) -> Result<StoreResponse<(UserId, T)>, Problem> {
-    let user_ref = UserRef::parse(call.path_param(1))?;
+    let user_ref = UserRef::parse(name_or_id)?;
     call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         let id = user_ref.load(call.authorize_read(tx, &realm.key)?)?.key.1;
@@ -97,9 +100,10 @@ async fn change_user<T: Send>(
 /// Reads the user in the request path.
 async fn read_user<T: Send>(
     call: &ClusterCall,
+    path: &UserPath,
     mut read_fn: impl FnMut(ReadAccess<'_, View<'_>>, StoredRecord<Users>) -> Result<T, AbortError> + Send,
 ) -> Result<T, Problem> {
-    let user_ref = UserRef::parse(call.path_param(1))?;
+    let user_ref = UserRef::parse(&path.user)?;
     call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
@@ -111,9 +115,10 @@ async fn read_user<T: Send>(
 /// Changes the user in the request path, and returns the updated user.
 async fn change_and_show<T: Send>(
     call: &ClusterCall,
+    name_or_id: &str,
     steps: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>, UserId) -> Result<T, HandlerError<Problem>> + Send,
 ) -> Result<Json<UserView>, Problem> {
-    let result = change_user(call, steps).await?;
+    let result = change_user(call, name_or_id, steps).await?;
     load_view(call, result.value.0, Freshness::AtLeast(result.revision)).await.map(Json)
 }
 
@@ -127,16 +132,18 @@ async fn load_view(call: &ClusterCall, id: UserId, freshness: Freshness) -> Resu
     .await
 }
 
-pub(crate) async fn show(call: AdminCall) -> Result<Json<UserView>, Problem> {
-    read_user(&call, |access, user| UserView::with_groups(access, &user)).await.map(Json)
+/// Handles `GET /v1/realms/{realm}/users/{user}`.
+pub(crate) async fn show(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<UserView>, Problem> {
+    read_user(&call, &call.path, |access, user| UserView::with_groups(access, &user)).await.map(Json)
 }
 
-pub(crate) async fn update(call: AdminCall<UserFields>) -> Result<Json<UserView>, Problem> {
+/// Handles `PATCH /v1/realms/{realm}/users/{user}`.
+pub(crate) async fn update(call: AdminCall<UserFields, UserPath>) -> Result<Json<UserView>, Problem> {
     if let Some(field) = fields::find_create_only_field(&call.body) {
         return Err(bad_request(format!("{field} can't be changed here: it has its own operation, or is immutable")));
     }
     let (patch, if_revision) = (fields::build_patch(&call.body), call.if_match()?);
-    let changed = change_and_show(&call, |tx, realm, id| {
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
         let updated = user::update(tx, realm, id, &patch, if_revision, PROVENANCE, &call.caller).into_result();
         let access = call.authorize_read(tx, &realm.key)?;
         updated.map_err(|error| UniqueValue::Fields(&patch).build_handler_error(error, access, id))
@@ -144,100 +151,119 @@ pub(crate) async fn update(call: AdminCall<UserFields>) -> Result<Json<UserView>
     changed.await
 }
 
-pub(crate) async fn delete(call: AdminCall) -> Result<OptionalResponse<Json<ErasureView>>, Problem> {
+/// Handles `DELETE /v1/realms/{realm}/users/{user}`.
+pub(crate) async fn delete(
+    call: AdminCall<EmptyBody, UserPath>,
+) -> Result<OptionalResponse<Json<ErasureView>>, Problem> {
     if erasure::is_requested(&call)? {
-        return erasure::erase(&call).await.map(Some).map(OptionalResponse);
+        return erasure::erase(&call, &call.path).await.map(Some).map(OptionalResponse);
     }
-    change_user(&call, |tx, realm, id| Ok(user::delete(tx, &realm.key, id, &call.caller).into_result()?)).await?;
+    change_user(&call, &call.path.user, |tx, realm, id| {
+        Ok(user::delete(tx, &realm.key, id, &call.caller).into_result()?)
+    })
+    .await?;
     Ok(OptionalResponse(None))
 }
 
-pub(crate) async fn suspend(call: AdminCall) -> Result<Json<UserView>, Problem> {
-    set_status(&call, false).await
+/// Handles `POST /v1/realms/{realm}/users/{user}/suspend`.
+pub(crate) async fn suspend(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<UserView>, Problem> {
+    set_status(&call, &call.path, false).await
 }
 
-pub(crate) async fn resume(call: AdminCall) -> Result<Json<UserView>, Problem> {
-    set_status(&call, true).await
+/// Handles `POST /v1/realms/{realm}/users/{user}/restore`.
+pub(crate) async fn resume(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<UserView>, Problem> {
+    set_status(&call, &call.path, true).await
 }
 
-async fn set_status(call: &ClusterCall, active: bool) -> Result<Json<UserView>, Problem> {
-    let changed = change_and_show(call, |tx, realm, id| {
+async fn set_status(call: &ClusterCall, path: &UserPath, active: bool) -> Result<Json<UserView>, Problem> {
+    let changed = change_and_show(call, &path.user, |tx, realm, id| {
         Ok(user::set_status(tx, &realm.key, id, active, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn set_end_time(call: AdminCall<SetEndTimeRequest>) -> Result<Json<UserView>, Problem> {
+/// Handles `PUT /v1/realms/{realm}/users/{user}/end-time`.
+pub(crate) async fn set_end_time(call: AdminCall<SetEndTimeRequest, UserPath>) -> Result<Json<UserView>, Problem> {
     match call.body.end_time_ms {
         0 => Err(bad_request(ZERO_END_TIME_ERROR)),
-        end => update_end_time(&call, Some(end)).await,
+        end => update_end_time(&call, &call.path, Some(end)).await,
     }
 }
 
-pub(crate) async fn clear_end_time(call: AdminCall) -> Result<Json<UserView>, Problem> {
-    update_end_time(&call, None).await
+/// Handles `DELETE /v1/realms/{realm}/users/{user}/end-time`.
+pub(crate) async fn clear_end_time(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<UserView>, Problem> {
+    update_end_time(&call, &call.path, None).await
 }
 
-async fn update_end_time(call: &ClusterCall, end_ms: Option<u64>) -> Result<Json<UserView>, Problem> {
-    let changed = change_and_show(call, |tx, realm, id| {
+async fn update_end_time(call: &ClusterCall, path: &UserPath, end_ms: Option<u64>) -> Result<Json<UserView>, Problem> {
+    let changed = change_and_show(call, &path.user, |tx, realm, id| {
         Ok(user::set_end_time(tx, &realm.key, id, end_ms, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn grant_authority(call: AdminCall) -> Result<Json<UserView>, Problem> {
-    set_authority(&call, true).await
+/// Handles `PUT /v1/realms/{realm}/users/{user}/authorities/{authority}`.
+pub(crate) async fn grant_authority(call: AdminCall<EmptyBody, UserAuthorityPath>) -> Result<Json<UserView>, Problem> {
+    set_authority(&call, &call.path, true).await
 }
 
-pub(crate) async fn revoke_authority(call: AdminCall) -> Result<Json<UserView>, Problem> {
-    set_authority(&call, false).await
+/// Handles `DELETE /v1/realms/{realm}/users/{user}/authorities/{authority}`.
+pub(crate) async fn revoke_authority(call: AdminCall<EmptyBody, UserAuthorityPath>) -> Result<Json<UserView>, Problem> {
+    set_authority(&call, &call.path, false).await
 }
 
-async fn set_authority(call: &ClusterCall, granted: bool) -> Result<Json<UserView>, Problem> {
-    let authority = match call.path_param(2) {
+async fn set_authority(call: &ClusterCall, path: &UserAuthorityPath, granted: bool) -> Result<Json<UserView>, Problem> {
+    let authority = match path.authority.as_str() {
         "administrator" => Authority::Administrator,
         "reader" => Authority::Reader,
         _ => return Err(not_found("authority: expected administrator or reader", "no-such-authority")),
     };
-    let changed = change_and_show(call, |tx, realm, id| {
+    let changed = change_and_show(call, &path.user, |tx, realm, id| {
         Ok(user::set_authority(tx, &realm.key, id, authority, granted, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn set_attribute(call: AdminCall<SetValueRequest>) -> Result<Json<UserView>, Problem> {
-    let (name, value) = (call.path_param(2).to_owned(), call.body.value.clone());
+/// Handles `PUT /v1/realms/{realm}/users/{user}/attributes/{name}`.
+pub(crate) async fn set_attribute(
+    call: AdminCall<SetValueRequest, UserAttributePath>,
+) -> Result<Json<UserView>, Problem> {
+    let (name, value) = (call.path.attribute.clone(), call.body.value.clone());
     let attribute = Attribute { name, value, ..Attribute::default() };
-    let changed = change_and_show(&call, |tx, realm, id| {
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
         Ok(user::set_attribute(tx, realm, id, &attribute, PROVENANCE, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn remove_attribute(call: AdminCall) -> Result<Json<UserView>, Problem> {
-    let changed = change_and_show(&call, |tx, realm, id| {
-        Ok(user::remove_attribute(tx, realm, id, call.path_param(2), &call.caller).into_result()?)
+/// Handles `DELETE /v1/realms/{realm}/users/{user}/attributes/{name}`.
+pub(crate) async fn remove_attribute(call: AdminCall<EmptyBody, UserAttributePath>) -> Result<Json<UserView>, Problem> {
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        Ok(user::remove_attribute(tx, realm, id, &call.path.attribute, &call.caller).into_result()?)
     });
     changed.await
 }
 
 /// Returns the prefix and name of the label in the request path. The prefix may be empty.
-fn parse_label_name(call: &ClusterCall) -> (&str, &str) {
-    let text = call.path_param(2);
+fn parse_label_name(path: &UserLabelPath) -> (&str, &str) {
+    let text = path.label.as_str();
     text.rsplit_once('/').unwrap_or(("", text))
 }
 
-pub(crate) async fn set_label(call: AdminCall<SetValueRequest>) -> Result<Json<UserView>, Problem> {
-    let (prefix, name) = parse_label_name(&call);
+/// Handles `PUT /v1/realms/{realm}/users/{user}/labels/{label}`.
+pub(crate) async fn set_label(call: AdminCall<SetValueRequest, UserLabelPath>) -> Result<Json<UserView>, Problem> {
+    let (prefix, name) = parse_label_name(&call.path);
     let label = Label { prefix: prefix.to_owned(), name: name.to_owned(), value: call.body.value.clone() };
-    let changed =
-        change_and_show(&call, |tx, realm, id| Ok(user::set_label(tx, realm, id, &label, &call.caller).into_result()?));
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
+        Ok(user::set_label(tx, realm, id, &label, &call.caller).into_result()?)
+    });
     changed.await
 }
 
-pub(crate) async fn remove_label(call: AdminCall) -> Result<Json<UserView>, Problem> {
-    let (prefix, name) = parse_label_name(&call);
-    let changed = change_and_show(&call, |tx, realm, id| {
+/// Handles `DELETE /v1/realms/{realm}/users/{user}/labels/{label}`.
+pub(crate) async fn remove_label(call: AdminCall<EmptyBody, UserLabelPath>) -> Result<Json<UserView>, Problem> {
+    let (prefix, name) = parse_label_name(&call.path);
+    let changed = change_and_show(&call, &call.path.user, |tx, realm, id| {
         Ok(user::remove_label(tx, realm, id, prefix, name, &call.caller).into_result()?)
     });
     changed.await

@@ -17,6 +17,7 @@ use woad_identity::{Caller, DomainError, UserId};
 
 use super::{change_user, read_realm, read_user};
 use crate::call::{AdminCall, ClusterCall};
+use crate::path::UserPath;
 use crate::responses::CreatedResponse;
 
 /// Hashes a password on the password pool. The caller has checked it against the realm's policy.
@@ -26,12 +27,15 @@ pub(crate) async fn hash_password(call: &ClusterCall, Secret(password): &Secret)
     Ok(hashed.map_err(DomainError::from)?)
 }
 
-pub(crate) async fn set(call: AdminCall<SetPasswordRequest>) -> Result<(), Problem> {
+/// Handles `PUT /v1/realms/{realm}/users/{user}/password`.
+pub(crate) async fn set(call: AdminCall<SetPasswordRequest, UserPath>) -> Result<(), Problem> {
     let Secret(plain) = &call.body.password;
     let (_, realm) = read_realm(&call).await?;
-    read_user(&call, |_, user| Ok(check_policy(&realm.row, &user.row, plain))).await?.map_err(DomainError::from)?;
+    read_user(&call, &call.path, |_, user| Ok(check_policy(&realm.row, &user.row, plain)))
+        .await?
+        .map_err(DomainError::from)?;
     let hash = hash_password(&call, &call.body.password).await?;
-    let set = change_user(&call, |tx, realm, id| {
+    let set = change_user(&call, &call.path.user, |tx, realm, id| {
         let (realm, caller) = (&realm.key, &call.caller);
         let set = if call.body.temporary {
             password::set_temporary(tx, realm, id, &hash, caller).into_result()
@@ -67,12 +71,13 @@ impl PasswordLinkView {
     }
 }
 
+/// Handles `POST /v1/realms/{realm}/users/{user}/set-password-link`.
 pub(crate) async fn create_link(
-    call: AdminCall<CreatePasswordLinkRequest>,
+    call: AdminCall<CreatePasswordLinkRequest, UserPath>,
 ) -> Result<CreatedResponse<PasswordLinkView>, Problem> {
     let lifetime = call.body.valid_seconds.map_or(MAX_LIFETIME, Duration::from_secs);
     let token = OpaqueToken::from_random(&call.random_bytes()?);
-    let created = change_user(&call, |tx, realm, id| {
+    let created = change_user(&call, &call.path.user, |tx, realm, id| {
         PasswordLinkView::create(tx, realm, id, (LinkKind::SetPassword, &token, lifetime), &call.caller)
     });
     Ok(CreatedResponse { location: None, replayed: false, body: created.await?.value.1 })

@@ -3,12 +3,14 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_http::{Problem, user_agent};
 use woad_identity::session::{self, SessionId};
 use woad_identity::step::TransactionStep;
 
 use super::{change_user, read_user};
 use crate::call::{AdminCall, not_found};
+use crate::path::{UserPath, UserSessionPath};
 
 /// A user session.
 #[derive(Serialize, JsonSchema)]
@@ -33,8 +35,9 @@ pub(crate) struct ListSessionsResponse {
     sessions: Vec<SessionView>,
 }
 
-pub(crate) async fn list(call: AdminCall) -> Result<Json<ListSessionsResponse>, Problem> {
-    let sessions = read_user(&call, |access, user| {
+/// Handles `GET /v1/realms/{realm}/users/{user}/sessions`.
+pub(crate) async fn list(call: AdminCall<EmptyBody, UserPath>) -> Result<Json<ListSessionsResponse>, Problem> {
+    let sessions = read_user(&call, &call.path, |access, user| {
         let all = access.sessions(user.key.1)?.into_iter().map(|session| SessionView {
             id: SessionId::from_hash(&session.key.1).to_string(),
             created_ms: session.row.created_ms,
@@ -56,20 +59,25 @@ pub(crate) struct TerminateSessionsResponse {
     ended: usize,
 }
 
-pub(crate) async fn terminate_all(call: AdminCall) -> Result<Json<TerminateSessionsResponse>, Problem> {
-    let terminated = change_user(&call, |tx, realm, id| {
+/// Handles `DELETE /v1/realms/{realm}/users/{user}/sessions`.
+pub(crate) async fn terminate_all(
+    call: AdminCall<EmptyBody, UserPath>,
+) -> Result<Json<TerminateSessionsResponse>, Problem> {
+    let terminated = change_user(&call, &call.path.user, |tx, realm, id| {
         Ok(session::revoke_all_access(tx, &realm.key, id, &call.caller)?.into_inner())
     });
     Ok(Json(TerminateSessionsResponse { ended: terminated.await?.value.1 }))
 }
 
-pub(crate) async fn terminate(call: AdminCall) -> Result<Json<TerminateSessionsResponse>, Problem> {
-    let session = SessionId::parse(call.path_param(2));
+/// Handles `DELETE /v1/realms/{realm}/users/{user}/sessions/{session}`.
+pub(crate) async fn terminate(
+    call: AdminCall<EmptyBody, UserSessionPath>,
+) -> Result<Json<TerminateSessionsResponse>, Problem> {
+    let session = SessionId::parse(&call.path.session);
     let session = session.ok_or_else(|| not_found("session", "no-such-session"))?;
-    change_user(
-        &call,
-        |tx, realm, id| Ok(session::terminate(tx, &realm.key, id, session, &call.caller).into_result()?),
-    )
+    change_user(&call, &call.path.user, |tx, realm, id| {
+        Ok(session::terminate(tx, &realm.key, id, session, &call.caller).into_result()?)
+    })
     .await?;
     Ok(Json(TerminateSessionsResponse { ended: 1 }))
 }

@@ -4,6 +4,7 @@ use axum::Json;
 use raft_store_core::AbortError;
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::voms::MoveIssuerRequest;
 use woad_http::Problem;
 use woad_identity::UserId;
@@ -13,6 +14,7 @@ use woad_identity::voms::{self, Fqan, FqanKind, FqanRequest, GroupExplanation};
 
 use super::{load_vo, parse_vo_name};
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::path::{UserPath, VoPath};
 use crate::users::UserRef;
 
 /// Maximum number of members per page. Each member is examined individually.
@@ -43,8 +45,9 @@ pub(crate) struct VoMemberPage {
     next: Option<String>,
 }
 
-pub(crate) async fn list_members(call: AdminCall) -> Result<Json<VoMemberPage>, Problem> {
-    let (name, after, count) = (parse_vo_name(&call)?, parse_cursor(&call)?, call.page_size(MAX_PAGE)?);
+/// Handles `GET /v1/realms/{realm}/vos/{vo}/members`.
+pub(crate) async fn list_members(call: AdminCall<EmptyBody, VoPath>) -> Result<Json<VoMemberPage>, Problem> {
+    let (name, after, count) = (parse_vo_name(&call.path)?, parse_cursor(&call)?, call.page_size(MAX_PAGE)?);
     let fqan = call.query_param("fqan").map(Fqan::parse).transpose();
     let fqan = fqan.map_err(|error| bad_request(format!("fqan: {error}")).with_kind("invalid-fqan"))?;
     let page = call.read(|view| {
@@ -118,8 +121,11 @@ fn to_fqan_view(explained: GroupExplanation) -> FqanView {
     }
 }
 
-pub(crate) async fn explain(call: AdminCall) -> Result<Json<ExplainVomsAttributesResponse>, Problem> {
-    let user_ref = UserRef::parse(call.path_param(1))?;
+/// Handles `GET /v1/realms/{realm}/users/{user}/voms`.
+pub(crate) async fn explain(
+    call: AdminCall<EmptyBody, UserPath>,
+) -> Result<Json<ExplainVomsAttributesResponse>, Problem> {
+    let user_ref = UserRef::parse(&call.path.user)?;
     let explained = call.read(|view| {
         let realm = call.load_realm(view)?.key;
         let access = call.authorize_read(view, &realm)?;
@@ -173,6 +179,7 @@ pub(crate) struct MoveIssuerResponse {
     next: Option<String>,
 }
 
+/// Handles `POST /v1/realms/{realm}/certificates/move-issuer`.
 pub(crate) async fn move_issuer(call: AdminCall<MoveIssuerRequest>) -> Result<Json<MoveIssuerResponse>, Problem> {
     let (after, count) = (parse_cursor(&call)?, call.page_size(MAX_MOVED)?);
     let name = |field: &str, text: &str| {

@@ -10,6 +10,7 @@ use axum::Json;
 use raft_store_core::{Freshness, Read, StoredRecord, Tx};
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_admin_api::EmptyBody;
 use woad_admin_api::voms::{CreateVoRequest, SHOW, UpdateVoRequest};
 use woad_http::Problem;
 use woad_http::idempotency::{CreateOutcome, create_once};
@@ -18,6 +19,7 @@ use woad_identity::voms::{self, VoSettings, Vos};
 use woad_identity::{RealmId, VoName};
 
 use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::path::VoPath;
 use crate::responses::CreatedResponse;
 use signer::{generate_key, parse_signer_files, parse_subject};
 use view::VoView;
@@ -28,8 +30,8 @@ fn vo_not_found() -> Problem {
 
 /// Parses the VO name, which is the second path parameter. VO names are lower case, so the parameter is
 /// case-insensitive.
-fn parse_vo_name(call: &ClusterCall) -> Result<VoName, Problem> {
-    VoName::parse(&call.path_param(1).to_ascii_lowercase()).map_err(|_| vo_not_found())
+fn parse_vo_name(path: &VoPath) -> Result<VoName, Problem> {
+    VoName::parse(&path.vo.to_ascii_lowercase()).map_err(|_| vo_not_found())
 }
 
 fn load_vo(read: &impl Read, realm: &RealmId, name: &VoName) -> Result<StoredRecord<Vos>, HandlerError<Problem>> {
@@ -59,6 +61,7 @@ fn apply_settings(settings: &mut VoSettings, new: &woad_admin_api::voms::VoSetti
     set_if_present(&mut settings.extendable_proxies, new.extendable_proxies.as_ref());
 }
 
+/// Handles `POST /v1/realms/{realm}/vos`.
 pub(crate) async fn create(call: AdminCall<CreateVoRequest>) -> Result<CreatedResponse<VoView>, Problem> {
     let (realm, body) = (call.realm_id()?, &call.body);
     let rule =
@@ -103,6 +106,7 @@ pub(crate) struct ListVosResponse {
     vos: Vec<VoView>,
 }
 
+/// Handles `GET /v1/realms/{realm}/vos`.
 pub(crate) async fn list(call: AdminCall) -> Result<Json<ListVosResponse>, Problem> {
     let vos = call.read(|view| {
         let realm = call.load_realm(view)?.key;
@@ -113,12 +117,14 @@ pub(crate) async fn list(call: AdminCall) -> Result<Json<ListVosResponse>, Probl
     Ok(Json(ListVosResponse { vos: vos.await? }))
 }
 
-pub(crate) async fn show(call: AdminCall) -> Result<Json<VoView>, Problem> {
-    load_view(&call, &parse_vo_name(&call)?, call.freshness()).await.map(Json)
+/// Handles `GET /v1/realms/{realm}/vos/{vo}`.
+pub(crate) async fn show(call: AdminCall<EmptyBody, VoPath>) -> Result<Json<VoView>, Problem> {
+    load_view(&call, &parse_vo_name(&call.path)?, call.freshness()).await.map(Json)
 }
 
-pub(crate) async fn update(call: AdminCall<UpdateVoRequest>) -> Result<Json<VoView>, Problem> {
-    let (name, if_revision, body) = (parse_vo_name(&call)?, call.if_match()?, &call.body);
+/// Handles `PATCH /v1/realms/{realm}/vos/{vo}`.
+pub(crate) async fn update(call: AdminCall<UpdateVoRequest, VoPath>) -> Result<Json<VoView>, Problem> {
+    let (name, if_revision, body) = (parse_vo_name(&call.path)?, call.if_match()?, &call.body);
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         let change = |settings: &mut VoSettings| {
@@ -133,8 +139,9 @@ pub(crate) async fn update(call: AdminCall<UpdateVoRequest>) -> Result<Json<VoVi
     load_view(&call, &name, Freshness::AtLeast(result.await?.revision)).await.map(Json)
 }
 
-pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
-    let (name, if_revision) = (parse_vo_name(&call)?, call.if_match()?);
+/// Handles `DELETE /v1/realms/{realm}/vos/{vo}`.
+pub(crate) async fn delete(call: AdminCall<EmptyBody, VoPath>) -> Result<(), Problem> {
+    let (name, if_revision) = (parse_vo_name(&call.path)?, call.if_match()?);
     let deleted = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(voms::delete(tx, &realm, &name, if_revision, &call.caller).into_result()?)

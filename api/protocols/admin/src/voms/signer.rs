@@ -4,8 +4,8 @@ use axum::Json;
 use raft_store_core::{Freshness, StoreResponse};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::Secret;
 use woad_admin_api::voms::{CreateCsrRequest, ImportCertificateRequest};
+use woad_admin_api::{EmptyBody, Secret};
 use woad_attribute_certificates::{SignerError, X500Name};
 use woad_http::services::RandomError;
 use woad_http::{Problem, UnavailableError};
@@ -16,6 +16,7 @@ use woad_identity::{DomainError, VoName};
 use super::view::VoView;
 use super::{load_view, parse_vo_name};
 use crate::call::{AdminCall, ClusterCall, bad_request};
+use crate::path::VoPath;
 
 fn to_problem(error: SignerError) -> Problem {
     DomainError::from(VoError::from(error)).into()
@@ -63,17 +64,19 @@ pub(crate) struct RequestCertificateResponse {
     certificate_request: String,
 }
 
+/// Handles `POST /v1/realms/{realm}/vos/{vo}/request-certificate`.
 pub(crate) async fn request_certificate(
-    call: AdminCall<CreateCsrRequest>,
+    call: AdminCall<CreateCsrRequest, VoPath>,
 ) -> Result<Json<RequestCertificateResponse>, Problem> {
-    let (name, subject) = (parse_vo_name(&call)?, parse_subject(&call.body.subject)?);
+    let (name, subject) = (parse_vo_name(&call.path)?, parse_subject(&call.body.subject)?);
     let new = if call.body.new_key { Some(generate_key().await?) } else { None };
     let result = create_certificate_request(&call, &name, subject.as_ref(), new.as_ref()).await?;
     Ok(Json(RequestCertificateResponse { certificate_request: result.value }))
 }
 
-pub(crate) async fn import(call: AdminCall<ImportCertificateRequest>) -> Result<Json<VoView>, Problem> {
-    let name = parse_vo_name(&call)?;
+/// Handles `POST /v1/realms/{realm}/vos/{vo}/certificate`.
+pub(crate) async fn import(call: AdminCall<ImportCertificateRequest, VoPath>) -> Result<Json<VoView>, Problem> {
+    let name = parse_vo_name(&call.path)?;
     let key = call.body.key.as_ref().map(|key| key.0.as_str());
     let files = SignerFiles::from_pem(&call.body.certificate, key).map_err(to_problem)?;
     let result = call.transact(|tx| {
@@ -91,8 +94,9 @@ pub(crate) async fn import(call: AdminCall<ImportCertificateRequest>) -> Result<
     Ok(Json(view))
 }
 
-pub(crate) async fn switch(call: AdminCall) -> Result<Json<VoView>, Problem> {
-    let name = parse_vo_name(&call)?;
+/// Handles `POST /v1/realms/{realm}/vos/{vo}/switch`.
+pub(crate) async fn switch(call: AdminCall<EmptyBody, VoPath>) -> Result<Json<VoView>, Problem> {
+    let name = parse_vo_name(&call.path)?;
     let result = call.transact(|tx| {
         let realm = call.load_realm(tx)?.key;
         Ok(voms::switch_signer(tx, &realm, &name, &call.caller).into_result()?)

@@ -127,10 +127,13 @@ async fn members_and_their_attributes_are_reported() {
     let explained = || async { node.get("/v1/realms/vo/users/name:alice/voms").await.json()["vos"][0].clone() };
     assert!(explained().await["why"].as_str().unwrap().starts_with("User unknown to this VO: 'CN=Alice,C=IT'"));
     add_alice_to_group(&node, "test.vo/analysis").await;
-    let told = explained().await;
-    assert_eq!((&told["verdict"], &told["fqans"]), (&json!("issued"), &json!(["/test.vo/Role=NULL/Capability=NULL"])));
-    assert_eq!(told["groups"][1]["fqan"], "/test.vo/analysis");
-    assert_eq!(told["groups"][1]["scope"], "wlcg.groups:/test.vo/analysis");
+    let response = explained().await;
+    assert_eq!(
+        (&response["verdict"], &response["fqans"]),
+        (&json!("issued"), &json!(["/test.vo/Role=NULL/Capability=NULL"]))
+    );
+    assert_eq!(response["groups"][1]["fqan"], "/test.vo/analysis");
+    assert_eq!(response["groups"][1]["scope"], "wlcg.groups:/test.vo/analysis");
 
     let members = |query: &str| format!("{VOS}/test.vo/members{query}");
     let listed = node.get(&members("?fqan=/test.vo/analysis")).await.json();

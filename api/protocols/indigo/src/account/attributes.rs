@@ -10,6 +10,7 @@ use super::load_user;
 use crate::fields::{SetAttributeRequest, parse_account_id};
 use crate::objects::AttributeObject;
 use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
+use crate::path::IdPath;
 
 const PATH: &str = "/iam/account/{id}/attributes";
 
@@ -19,15 +20,15 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
         .with(&Operation::delete(PATH, "Remove an account attribute").query(&["name"]), remove)
 }
 
-async fn list(call: IamCall) -> Result<Json<Vec<AttributeObject>>, IamError> {
-    let id = parse_account_id(&call, 0)?;
+async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<AttributeObject>>, IamError> {
+    let id = parse_account_id(&call.path.id)?;
     let user = call.read(|view| load_user(&call, view, Permission::ReadAccount(id), id)).await?;
     Ok(Json(user.row.attributes.iter().map(AttributeObject::from).collect()))
 }
 
-async fn set(call: IamCall<SetAttributeRequest>) -> Result<EmptyResponse<200>, IamError> {
+async fn set(call: IamCall<SetAttributeRequest, IdPath>) -> Result<EmptyResponse<200>, IamError> {
     let attribute = call.body(Permission::Administer).await?.validate();
-    let id = parse_account_id(&call, 0)?;
+    let id = parse_account_id(&call.path.id)?;
     let done = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
         let (realm, by) = (call.load_realm(tx)?, Provenance::Administrator);
@@ -37,8 +38,8 @@ async fn set(call: IamCall<SetAttributeRequest>) -> Result<EmptyResponse<200>, I
     done.await.map(|_| EmptyResponse)
 }
 
-async fn remove(call: IamCall) -> Result<(), IamError> {
-    let (id, attribute) = (parse_account_id(&call, 0)?, SetAttributeRequest::parse_params(&call));
+async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
+    let (id, attribute) = (parse_account_id(&call.path.id)?, SetAttributeRequest::parse_params(&call));
     let done = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
         let realm = call.load_realm(tx)?;

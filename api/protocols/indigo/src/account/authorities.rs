@@ -13,7 +13,8 @@ use woad_identity::{DomainError, GroupId};
 use super::load_user;
 use crate::fields::parse_account_id;
 use crate::objects;
-use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::path::IdPath;
 
 /// Maximum length of an authority in characters: the size of INDIGO IAM's database column.
 const MAX_AUTHORITY_CHARS: usize = 128;
@@ -42,8 +43,8 @@ pub(super) fn load_authorities<R: Read>(
     Ok(AuthoritiesView { authorities: objects::to_authorities(&access.user_roles(user)?) })
 }
 
-async fn list(call: IamCall) -> Result<Json<AuthoritiesView>, IamError> {
-    let id = parse_account_id(&call, 0)?;
+async fn list(call: IamCall<(), IdPath>) -> Result<Json<AuthoritiesView>, IamError> {
+    let id = parse_account_id(&call.path.id)?;
     let permission = Permission::ReadAccount(id);
     call.read(|view| {
         Ok(Json(load_authorities(call.authorize_read(view, permission)?, &load_user(&call, view, permission, id)?)?))
@@ -52,7 +53,7 @@ async fn list(call: IamCall) -> Result<Json<AuthoritiesView>, IamError> {
 }
 
 /// Returns the role in the request and its original text. The role is `None` for `ROLE_USER`, which every user has.
-fn parse_role(call: &IamCall) -> Result<(Option<Role>, &str), IamError> {
+fn parse_role(call: &MemberCall) -> Result<(Option<Role>, &str), IamError> {
     let text = call.param("authority").unwrap_or_default();
     let unknown = || IamError::bad_request(format!("Invalid authority: '{text}'"));
     if text.trim().is_empty() {
@@ -71,8 +72,8 @@ fn parse_role(call: &IamCall) -> Result<(Option<Role>, &str), IamError> {
     Ok((role, text))
 }
 
-async fn set_authority(call: &IamCall, grant: bool) -> Result<EmptyResponse<200>, IamError> {
-    let id = parse_account_id(call, 0)?;
+async fn set_authority(call: &MemberCall, path: &IdPath, grant: bool) -> Result<EmptyResponse<200>, IamError> {
+    let id = parse_account_id(&path.id)?;
     let requested = parse_role(call);
     let done = call.transact(|tx| {
         let user = load_user(call, tx, Permission::Administer, id)?;
@@ -96,10 +97,10 @@ async fn set_authority(call: &IamCall, grant: bool) -> Result<EmptyResponse<200>
     done.await.map(|_| EmptyResponse)
 }
 
-async fn add(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
-    set_authority(&call, true).await
+async fn add(call: IamCall<(), IdPath>) -> Result<EmptyResponse<200>, IamError> {
+    set_authority(&call, &call.path, true).await
 }
 
-async fn remove(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
-    set_authority(&call, false).await
+async fn remove(call: IamCall<(), IdPath>) -> Result<EmptyResponse<200>, IamError> {
+    set_authority(&call, &call.path, false).await
 }

@@ -11,6 +11,7 @@ use super::load_user;
 use crate::fields::parse_account_id;
 use crate::objects::TimestampInput;
 use crate::operation::{EmptyResponse, IamCall};
+use crate::path::IdPath;
 
 /// An account's new end time.
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
@@ -22,8 +23,8 @@ pub(super) struct SetEndTimeRequest {
     end_time: TimestampInput,
 }
 
-pub(super) async fn set(call: IamCall<SetEndTimeRequest>) -> Result<EmptyResponse<200>, IamError> {
-    let id = parse_account_id(&call, 0);
+pub(super) async fn set(call: IamCall<SetEndTimeRequest, IdPath>) -> Result<EmptyResponse<200>, IamError> {
+    let id = parse_account_id(&call.path.id);
     let permission = id.as_ref().map_or(Permission::Administer, |id| Permission::SetExpiry(*id));
     let end = call.body(permission).await?.end_time.0;
     let id = id?;

@@ -13,6 +13,7 @@ use crate::objects::{ObjectRenderer, UserObject};
 use crate::operation::{
     IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, ScimResponse, load_each,
 };
+use crate::path::{GroupPath, IdPath};
 
 const INVALID_REQUEST: &str = "Invalid find account request";
 const PAGE_PARAMS: &[&str] = &["filter", "count", "startIndex"];
@@ -68,8 +69,8 @@ async fn find_by_user_name(call: IamCall) -> UserListResult {
     find_exact(&call, |access| Ok(access.user_by_name(&name)?.into_iter().collect())).await
 }
 
-async fn find_by_id(call: IamCall) -> UserListResult {
-    let id = UserId::parse(call.path_param(0)).ok();
+async fn find_by_id(call: IamCall<(), IdPath>) -> UserListResult {
+    let id = UserId::parse(&call.path.id).ok();
     find_exact(&call, |access| Ok(id.map(|id| access.user(id)).transpose()?.flatten().into_iter().collect())).await
 }
 
@@ -124,30 +125,30 @@ async fn find_by_authority(call: IamCall) -> UserListResult {
 
 /// Returns the IDs of the members of the group in the path.
 fn load_member_ids(
-    call: &MemberCall,
+    path: &GroupPath,
     access: ReadAccess<'_, View<'_>>,
 ) -> Result<Vec<[u8; 16]>, HandlerError<IamError>> {
-    let text = call.path_param(0);
+    let text = path.group.as_str();
     let unknown = || IamError::bad_request(format!("Group does not exist: {text}"));
     let group = GroupId::parse(text).map_err(|_| unknown())?;
     access.group(group)?.ok_or_else(unknown)?;
     Ok(access.members(group, None, usize::MAX)?.into_iter().map(|member| member.key.1.0).collect())
 }
 
-async fn find_by_group(call: IamCall) -> UserListResult {
+async fn find_by_group(call: IamCall<(), GroupPath>) -> UserListResult {
     let page = PageRange::parse_strict(&call, INVALID_REQUEST)?;
     let text = call.param("filter").unwrap_or_default();
     find_page(&call, page, |access, lists| {
-        Ok(lists.search_users_among(&load_member_ids(&call, access)?, text, page.range()))
+        Ok(lists.search_users_among(&load_member_ids(&call.path, access)?, text, page.range()))
     })
     .await
 }
 
-async fn find_not_in_group(call: IamCall) -> UserListResult {
+async fn find_not_in_group(call: IamCall<(), GroupPath>) -> UserListResult {
     let page = PageRange::parse_strict(&call, INVALID_REQUEST)?;
     let text = call.param("filter").unwrap_or_default();
     find_page(&call, page, |access, lists| {
-        Ok(lists.search_users_excluding(&load_member_ids(&call, access)?, text, page.range()))
+        Ok(lists.search_users_excluding(&load_member_ids(&call.path, access)?, text, page.range()))
     })
     .await
 }

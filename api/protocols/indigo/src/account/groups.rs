@@ -11,9 +11,10 @@ use woad_identity::user::Provenance;
 use woad_identity::{GroupId, UserId, group};
 
 use super::load_user;
-use crate::fields::{parse_account_id, parse_group_id as named_group};
+use crate::fields::{parse_account_id, parse_group_id};
 use crate::objects::{LabelObject, format_timestamp};
 use crate::operation::{EmptyResponse, IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange};
+use crate::path::{AccountGroupPath, IdPath};
 
 const PATH: &str = "/iam/account/{id}/groups";
 const ITEM_PATH: &str = "/iam/account/{id}/groups/{group}";
@@ -88,14 +89,14 @@ async fn list_own(call: IamCall) -> Result<Json<ListResponse<MembershipView>>, I
     list_page(&call, call.require_user()?).await
 }
 
-async fn list(call: IamCall) -> Result<Json<ListResponse<MembershipView>>, IamError> {
-    list_page(&call, parse_account_id(&call, 0)?).await
+async fn list(call: IamCall<(), IdPath>) -> Result<Json<ListResponse<MembershipView>>, IamError> {
+    list_page(&call, parse_account_id(&call.path.id)?).await
 }
 
 /// Parses the user and group IDs in the path. Unknown IDs are a bad request here.
-fn parse_ids(call: &MemberCall) -> Result<(UserId, GroupId), IamError> {
-    let group = named_group(call, 1).map_err(not_found_to_bad_request)?;
-    Ok((parse_account_id(call, 0).map_err(not_found_to_bad_request)?, group))
+fn parse_ids(path: &AccountGroupPath) -> Result<(UserId, GroupId), IamError> {
+    let group = parse_group_id(&path.group).map_err(not_found_to_bad_request)?;
+    Ok((parse_account_id(&path.account).map_err(not_found_to_bad_request)?, group))
 }
 
 pub(super) fn not_found_to_bad_request(error: IamError) -> IamError {
@@ -105,8 +106,8 @@ pub(super) fn not_found_to_bad_request(error: IamError) -> IamError {
     }
 }
 
-async fn add_member(call: IamCall) -> Result<EmptyResponse<201>, IamError> {
-    let ids = parse_ids(&call);
+async fn add_member(call: IamCall<(), AccountGroupPath>) -> Result<EmptyResponse<201>, IamError> {
+    let ids = parse_ids(&call.path);
     let done = call.transact(|tx| {
         let (user, group) = require_user_and_group(&call, tx, &ids)?;
         group::add_member(tx, call.realm_id(), user, group, None, Provenance::Administrator, &call.caller)
@@ -116,8 +117,8 @@ async fn add_member(call: IamCall) -> Result<EmptyResponse<201>, IamError> {
     done.await.map(|_| EmptyResponse)
 }
 
-async fn remove_member(call: IamCall) -> Result<(), IamError> {
-    let ids = parse_ids(&call);
+async fn remove_member(call: IamCall<(), AccountGroupPath>) -> Result<(), IamError> {
+    let ids = parse_ids(&call.path);
     let done = call.transact(|tx| {
         let (user, group) = require_user_and_group(&call, tx, &ids)?;
         group::remove_member(tx, call.realm_id(), user, group, &call.caller).into_result()?;

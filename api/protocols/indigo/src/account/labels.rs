@@ -10,6 +10,7 @@ use super::load_user;
 use crate::fields::{LabelView, SetLabelRequest, parse_account_id};
 use crate::objects::LabelObject;
 use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
+use crate::path::IdPath;
 
 const PATH: &str = "/iam/account/{id}/labels";
 
@@ -19,15 +20,15 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
         .with(&Operation::delete(PATH, "Remove an account label").query(&["prefix", "name"]), remove)
 }
 
-async fn list(call: IamCall) -> Result<Json<Vec<LabelView>>, IamError> {
-    let id = parse_account_id(&call, 0)?;
+async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<LabelView>>, IamError> {
+    let id = parse_account_id(&call.path.id)?;
     let user = call.read(|view| load_user(&call, view, Permission::ReadAccount(id), id)).await?;
     Ok(Json(user.row.labels.iter().map(|label| LabelView::from(LabelObject::from(label))).collect()))
 }
 
-async fn set(call: IamCall<SetLabelRequest>) -> Result<EmptyResponse<200>, IamError> {
+async fn set(call: IamCall<SetLabelRequest, IdPath>) -> Result<EmptyResponse<200>, IamError> {
     let label = call.body(Permission::Administer).await?.validate();
-    let id = parse_account_id(&call, 0)?;
+    let id = parse_account_id(&call.path.id)?;
     let done = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
         let realm = call.load_realm(tx)?;
@@ -37,8 +38,8 @@ async fn set(call: IamCall<SetLabelRequest>) -> Result<EmptyResponse<200>, IamEr
     done.await.map(|_| EmptyResponse)
 }
 
-async fn remove(call: IamCall) -> Result<(), IamError> {
-    let (id, label) = (parse_account_id(&call, 0)?, SetLabelRequest::parse_params(&call));
+async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
+    let (id, label) = (parse_account_id(&call.path.id)?, SetLabelRequest::parse_params(&call));
     let done = call.transact(|tx| {
         load_user(&call, tx, Permission::Administer, id)?;
         let (realm, label) = (call.load_realm(tx)?, label.clone()?);

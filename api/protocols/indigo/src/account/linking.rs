@@ -24,7 +24,7 @@ async fn unlink_certificate(call: IamCall) -> Result<(), IamError> {
     let done = call.transact(|tx| {
         let user = load_user(&call, tx, Permission::ManageLinks(id), id)?;
         let identity_for = |issuer: &str| {
-            CertificateIdentity::from_names(subject, issuer).map_err(|fault| IamError::bad_request(fault.to_string()))
+            CertificateIdentity::from_names(subject, issuer).map_err(|error| IamError::bad_request(error.to_string()))
         };
         for certificate in &user.row.certificates {
             let identity = identity_for(issuer.unwrap_or(&certificate.issuer))?;

@@ -10,7 +10,8 @@ use woad_identity::{DomainError, GroupId, UserId};
 
 use super::groups::not_found_to_bad_request;
 use crate::fields::parse_account_id;
-use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::path::{AccountGroupPath, IdPath};
 
 const PATH: &str = "/iam/account/{id}/managed-groups";
 const ITEM_PATH: &str = "/iam/account/{id}/managed-groups/{group}";
@@ -43,8 +44,8 @@ struct ManagedGroups {
     unmanaged_groups: Vec<GroupSummary>,
 }
 
-async fn list(call: IamCall) -> Result<Json<ManagedGroups>, IamError> {
-    let id = parse_account_id(&call, 0).map_err(not_found_to_bad_request)?;
+async fn list(call: IamCall<(), IdPath>) -> Result<Json<ManagedGroups>, IamError> {
+    let id = parse_account_id(&call.path.id).map_err(not_found_to_bad_request)?;
     let permission = Permission::ReadAccount(id);
     let result = call.read_listings(permission, |access, lists| {
         let user = access.user(id)?.ok_or_else(|| IamError::bad_request(format!("Account not found for id '{id}'")))?;
@@ -66,21 +67,21 @@ async fn list(call: IamCall) -> Result<Json<ManagedGroups>, IamError> {
     result.await.map(Json)
 }
 
-async fn set_manager(call: &IamCall, grant: bool) -> Result<(), IamError> {
-    let user = parse_account_id(call, 0).map_err(not_found_to_bad_request);
+async fn set_manager(call: &MemberCall, path: &AccountGroupPath, grant: bool) -> Result<(), IamError> {
+    let user = parse_account_id(&path.account).map_err(not_found_to_bad_request);
     let done = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Administer)?;
         let user: UserId = user.clone()?;
-        let person =
+        let user_id =
             access.user(user)?.ok_or_else(|| IamError::bad_request(format!("Account not found for id '{user}'")))?;
-        let text = call.path_param(1);
+        let text = path.group.as_str();
         let no_group = || IamError::bad_request(format!("Group '{text}' not found"));
         let group = GroupId::parse(text).map_err(|_| no_group())?;
         let change = if grant { role::grant_permanently } else { role::revoke_if_held };
         let changed = change(tx, call.realm_id(), Role::Manager(group), user, &call.caller)?.into_inner();
         Ok(changed.map_err(|error| match error {
             RoleError::HeldPermanently => {
-                let name = &person.row.user_name;
+                let name = &user_id.row.user_name;
                 IamError::bad_request(format!("Authority 'ROLE_GM:{group}' is already bound to user '{name}' ({user})"))
             }
             RoleError::GroupNotFound => no_group(),
@@ -90,10 +91,10 @@ async fn set_manager(call: &IamCall, grant: bool) -> Result<(), IamError> {
     done.await.map(drop)
 }
 
-async fn add(call: IamCall) -> Result<EmptyResponse<201>, IamError> {
-    set_manager(&call, true).await.map(|()| EmptyResponse)
+async fn add(call: IamCall<(), AccountGroupPath>) -> Result<EmptyResponse<201>, IamError> {
+    set_manager(&call, &call.path, true).await.map(|()| EmptyResponse)
 }
 
-async fn remove(call: IamCall) -> Result<(), IamError> {
-    set_manager(&call, false).await
+async fn remove(call: IamCall<(), AccountGroupPath>) -> Result<(), IamError> {
+    set_manager(&call, &call.path, false).await
 }

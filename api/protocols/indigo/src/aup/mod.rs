@@ -41,7 +41,7 @@ fn aup_not_defined() -> IamError {
 fn map_aup_error(error: AupError) -> IamError {
     match error {
         AupError::NotFound => aup_not_defined(),
-        AupError::Invalid(fault) => IamError::bad_request(format!("Invalid AUP: {fault}")),
+        AupError::Invalid(failure) => IamError::bad_request(format!("Invalid AUP: {failure}")),
         AupError::UpgradeNotFinalised => DomainError::from(error).into(),
     }
 }

@@ -14,6 +14,7 @@ use super::object::AupView;
 use super::{account_not_found, aup_not_defined, map_signature_error};
 use crate::objects::{ObjectRenderer, TimestampInput, format_timestamp};
 use crate::operation::{CreatedResponse, EmptyResponse, IamCall, MemberCall};
+use crate::path::IdPath;
 
 /// The user who signed.
 #[derive(Debug, Serialize, JsonSchema)]
@@ -44,8 +45,8 @@ pub(super) struct RecordSignatureRequest {
 }
 
 /// Parses the user ID in the path.
-fn parse_account_id(call: &MemberCall) -> Result<UserId, IamError> {
-    let id = call.path_param(0);
+fn parse_account_id(path: &IdPath) -> Result<UserId, IamError> {
+    let id = path.id.as_str();
     UserId::parse(id).map_err(|_| account_not_found(id))
 }
 
@@ -72,8 +73,8 @@ pub(super) async fn show_own(call: IamCall) -> Result<Json<SignatureView>, IamEr
     call.read(|view| load_signature(&call, view, Permission::ReadUser(id), id)).await.map(Json)
 }
 
-pub(super) async fn show(call: IamCall) -> Result<Json<SignatureView>, IamError> {
-    let id = parse_account_id(&call)?;
+pub(super) async fn show(call: IamCall<(), IdPath>) -> Result<Json<SignatureView>, IamError> {
+    let id = parse_account_id(&call.path)?;
     let permission =
         if call.caller.user_id() == Some(id) { Permission::ReadUser(id) } else { Permission::ReadAccount(id) };
     call.read(|view| load_signature(&call, view, permission, id)).await.map(Json)
@@ -90,10 +91,10 @@ pub(super) async fn sign(call: IamCall) -> Result<EmptyResponse<201>, IamError> 
 }
 
 pub(super) async fn sign_on_behalf(
-    call: IamCall<RecordSignatureRequest>,
+    call: IamCall<RecordSignatureRequest, IdPath>,
 ) -> Result<CreatedResponse<SignatureView>, IamError> {
     let at = if call.has_body() { call.body(Permission::Administer).await? } else { RecordSignatureRequest::default() };
-    let id = parse_account_id(&call);
+    let id = parse_account_id(&call.path);
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let (id, at) = (id.clone()?, at.signature_time.0);
@@ -111,8 +112,8 @@ pub(super) async fn sign_on_behalf(
     Ok(CreatedResponse(done.await?.value))
 }
 
-pub(super) async fn request_signature(call: IamCall) -> Result<EmptyResponse<204>, IamError> {
-    let (id, random) = (parse_account_id(&call), call.services.random()?);
+pub(super) async fn request_signature(call: IamCall<(), IdPath>) -> Result<EmptyResponse<204>, IamError> {
+    let (id, random) = (parse_account_id(&call.path), call.services.random()?);
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let (realm, id) = (call.load_realm(tx)?, id.clone()?);

@@ -39,7 +39,7 @@ async fn aup_is_created_updated_touched_and_deleted() {
     let change = json!({ "url": "https://example.org/new", "signatureValidityInDays": 0, "aupRemindersInDays": "" });
     let (status, changed) = fixture.send_change("PATCH", AUP, change).await;
     assert_eq!((status, &changed["url"]), (200, &json!("https://example.org/new")));
-    assert_eq!(changed["lastUpdateTime"], shown["lastUpdateTime"], "nobody has to sign again");
+    assert_eq!(changed["lastUpdateTime"], shown["lastUpdateTime"], "no user has to sign again");
     let (status, touched) = fixture.send_change("POST", "/iam/aup/touch", Value::Null).await;
     assert_eq!((status, touched["lastUpdateTime"] == shown["lastUpdateTime"]), (200, false));
     assert_eq!(fixture.send_change("DELETE", AUP, Value::Null).await.0, 204);
@@ -117,11 +117,11 @@ async fn users_sign_and_administrators_sign_on_their_behalf() {
     assert_eq!(fixture.revision(), revision, "an importer says it every night");
     let later = json!({ "signatureTime": "2030-01-01T00:00:00Z" });
     assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), later).await.0, 400);
-    let nobody = UserId([9; 16]);
-    let unknown = json!({ "error": format!("Account not found for id: {nobody}") });
+    let unknown_user = UserId([9; 16]);
+    let unknown = json!({ "error": format!("Account not found for id: {unknown_user}") });
     for (method, body) in [("GET", Value::Null), ("PATCH", Value::Null), ("DELETE", Value::Null)] {
         assert_eq!(
-            fixture.send_change(method, &signature_path(nobody), body).await,
+            fixture.send_change(method, &signature_path(unknown_user), body).await,
             (404, unknown.clone()),
             "{method}"
         );

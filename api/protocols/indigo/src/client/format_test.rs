@@ -142,9 +142,9 @@ async fn put_replaces_the_client() {
         [&created["client_id"], &json!("New"), &json!(60), &json!(true)]
     );
     assert_eq!((changed.get("redirect_uris"), &changed["grant_types"]), (None, &json!(["client_credentials"])));
-    let (status, refused) = fixture.send_change("PUT", &path, json!({ "grant_types": ["authorization_code"] })).await;
+    let (status, rejection) = fixture.send_change("PUT", &path, json!({ "grant_types": ["authorization_code"] })).await;
     let error = json!({ "error": "Invalid redirect_uris: at least one for this grant" });
-    assert_eq!((status, refused), (400, error));
+    assert_eq!((status, rejection), (400, error));
 }
 
 #[tokio::test]
@@ -209,7 +209,7 @@ async fn clients_can_be_searched() {
     }
     let program = fixture.register_public_client("oidc-agent:laptop");
     let ids = |page: &Value| -> Vec<String> {
-        page["Resources"].as_array().unwrap().iter().map(|one| as_text(&one["client_id"]).to_owned()).collect()
+        page["Resources"].as_array().unwrap().iter().map(|item| as_text(&item["client_id"]).to_owned()).collect()
     };
     for (query, found) in [
         ("search=ANOTHER", vec!["a-one", "b-two", "c-three"]),

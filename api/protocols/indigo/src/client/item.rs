@@ -10,6 +10,7 @@ use super::body::SaveClientRequest;
 use super::view::ClientView;
 use super::{CLIENT_PATH, load_client};
 use crate::operation::{IamCall, Operation, OperationTable};
+use crate::path::ClientPath;
 
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get(CLIENT_PATH, "Get a client, without its secret"), show)
@@ -17,18 +18,19 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
         .with(&Operation::delete(CLIENT_PATH, "Delete a client and revoke its tokens"), delete)
 }
 
-async fn show(call: IamCall) -> Result<Json<ClientView>, IamError> {
+async fn show(call: IamCall<(), ClientPath>) -> Result<Json<ClientView>, IamError> {
     let client = call.read(|view| {
-        let client = load_client(&call, view, Permission::ReadClients)?;
+        let client = load_client(&call, &call.path.client, view, Permission::ReadClients)?;
         Ok(ClientView::from_client(&call.realm.row, &client.key.1, &client.row)?)
     });
     client.await.map(Json)
 }
 
-async fn replace(call: IamCall<SaveClientRequest>) -> Result<Json<ClientView>, IamError> {
+async fn replace(call: IamCall<SaveClientRequest, ClientPath>) -> Result<Json<ClientView>, IamError> {
     let body = call.body(Permission::ManageClients).await?;
     let done = call.transact(|tx| {
-        let (old, realm) = (load_client(&call, tx, Permission::ManageClients)?, call.load_realm(tx)?);
+        let (old, realm) =
+            (load_client(&call, &call.path.client, tx, Permission::ManageClients)?, call.load_realm(tx)?);
         let fields = body.clone().into_replace_patch(&old.row, &realm.row);
         let new = client::update(tx, &realm, &old.key.1, &fields, &call.caller).into_result()?;
         Ok(ClientView::from_client(&realm.row, &old.key.1, &new)?)
@@ -36,9 +38,9 @@ async fn replace(call: IamCall<SaveClientRequest>) -> Result<Json<ClientView>, I
     done.await.map(|done| Json(done.value))
 }
 
-async fn delete(call: IamCall) -> Result<(), IamError> {
+async fn delete(call: IamCall<(), ClientPath>) -> Result<(), IamError> {
     let done = call.transact(|tx| {
-        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        let id = load_client(&call, &call.path.client, tx, Permission::ManageClients)?.key.1;
         Ok(client::delete(tx, call.realm_id(), &id, &call.caller).into_result()?)
     });
     done.await.map(drop)

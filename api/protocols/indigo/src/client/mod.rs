@@ -42,10 +42,11 @@ pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
 /// Loads the client in the path, if the caller has this permission.
 fn load_client(
     call: &MemberCall,
+    text: &str,
     read: &impl Read,
     permission: Permission,
 ) -> Result<StoredRecord<Clients>, HandlerError<IamError>> {
-    let (access, text) = (call.authorize_read(read, permission)?, call.path_param(0));
+    let access = call.authorize_read(read, permission)?;
     let unknown = || IamError::not_found(format!("Client not found for clientId: {text}"));
     let id = ClientId::parse(text).map_err(|_| unknown())?;
     Ok(access.client(&id)?.ok_or_else(unknown)?)

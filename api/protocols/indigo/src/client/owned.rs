@@ -12,6 +12,7 @@ use crate::fields::{account_not_found, parse_account_id};
 use crate::operation::{
     DEFAULT_PAGE_SIZE, IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, load_each,
 };
+use crate::path::IdPath;
 
 const PAGE_PARAMS: &[&str] = &["count", "startIndex"];
 
@@ -41,6 +42,6 @@ async fn list_own(call: IamCall) -> Result<Json<ListResponse<OwnedClientView>>, 
     list_page(&call, call.require_user()?).await
 }
 
-async fn list(call: IamCall) -> Result<Json<ListResponse<OwnedClientView>>, IamError> {
-    list_page(&call, parse_account_id(&call, 0)?).await
+async fn list(call: IamCall<(), IdPath>) -> Result<Json<ListResponse<OwnedClientView>>, IamError> {
+    list_page(&call, parse_account_id(&call.path.id)?).await
 }

@@ -15,6 +15,7 @@ use crate::operation::{
     DEFAULT_PAGE_SIZE, EmptyResponse, IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange,
     load_each,
 };
+use crate::path::{ClientOwnerPath, ClientPath};
 
 const PATH: &str = "/iam/api/clients/{client}/owners";
 const ITEM_PATH: &str = "/iam/api/clients/{client}/owners/{account}";
@@ -35,10 +36,10 @@ fn can_read_users(call: &MemberCall, read: &impl Read) -> Result<bool, AbortErro
     }
 }
 
-async fn list(call: IamCall) -> Result<Json<ListResponse<UserObject>>, IamError> {
+async fn list(call: IamCall<(), ClientPath>) -> Result<Json<ListResponse<UserObject>>, IamError> {
     let page = PageRange::parse_lenient(&call, DEFAULT_PAGE_SIZE)?;
     // A client that does not exist has an empty list of owners, as in INDIGO IAM.
-    let client = ClientId::parse(call.path_param(0)).ok();
+    let client = ClientId::parse(&call.path.client).ok();
     let owners = call.read(|view| {
         let access = call.authorize_read(view, Permission::ReadClients)?;
         let owners = client.as_ref().map(|client| access.owners(client)).transpose()?.unwrap_or_default();
@@ -54,9 +55,9 @@ async fn list(call: IamCall) -> Result<Json<ListResponse<UserObject>>, IamError>
     owners.await.map(Json)
 }
 
-async fn set_owner(call: &IamCall, is_owner: bool) -> Result<(), IamError> {
+async fn set_owner(call: &MemberCall, path: &ClientOwnerPath, is_owner: bool) -> Result<(), IamError> {
     let done = call.transact(|tx| {
-        let (id, text) = (load_client(call, tx, Permission::ManageClients)?.key.1, call.path_param(1));
+        let (id, text) = (load_client(call, &path.client, tx, Permission::ManageClients)?.key.1, path.account.as_str());
         let user = UserId::parse(text).map_err(|_| account_not_found(text))?;
         if call.authorize_read(tx, Permission::ManageClients)?.user(user)?.is_none() {
             return Err(account_not_found(text).into());
@@ -72,10 +73,10 @@ async fn set_owner(call: &IamCall, is_owner: bool) -> Result<(), IamError> {
     done.await.map(drop)
 }
 
-async fn add(call: IamCall) -> Result<EmptyResponse<201>, IamError> {
-    set_owner(&call, true).await.map(|()| EmptyResponse)
+async fn add(call: IamCall<(), ClientOwnerPath>) -> Result<EmptyResponse<201>, IamError> {
+    set_owner(&call, &call.path, true).await.map(|()| EmptyResponse)
 }
 
-async fn remove(call: IamCall) -> Result<(), IamError> {
-    set_owner(&call, false).await
+async fn remove(call: IamCall<(), ClientOwnerPath>) -> Result<(), IamError> {
+    set_owner(&call, &call.path, false).await
 }

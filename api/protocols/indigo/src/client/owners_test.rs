@@ -35,12 +35,12 @@ async fn administrators_add_and_remove_owners() {
     for _ in 0..2 {
         assert_eq!(fixture.send_change("POST", &owner(&MANAGER.to_string()), json!(null)).await, (201, json!("")));
     }
-    let shown = fixture.get(&format!("/iam/account/{MANAGER}/clients")).await;
+    let fetched = fixture.get(&format!("/iam/account/{MANAGER}/clients")).await;
     let client = json!({
         "client_id": "other", "client_name": "Another", "scope": "openid profile email address phone",
-        "created_at": shown["Resources"][0]["created_at"], "active": true, "up_scoping_enabled": false,
+        "created_at": fetched["Resources"][0]["created_at"], "active": true, "up_scoping_enabled": false,
     });
-    assert_eq!(shown["Resources"], json!([client]));
+    assert_eq!(fetched["Resources"], json!([client]));
     let found = fixture.get(&format!("/iam/api/search/clients?accountId={MANAGER}")).await;
     assert_eq!(found["totalResults"], 1);
     for _ in 0..2 {
@@ -60,13 +60,13 @@ async fn client_administrators_see_only_the_identity_of_owners() {
     let path = "/iam/api/clients/other/owners";
     let by = TestCaller::Session(CLIENT_ADMIN);
     assert_eq!(fixture.send(by, "POST", &format!("{path}/{MIRA}"), &[], "").await.status, 201);
-    let told = |owners: &Value| {
+    let owner_names = |owners: &Value| {
         let mut names: Vec<&str> = owners["Resources"][0].as_object().unwrap().keys().map(String::as_str).collect();
         names.sort_unstable();
         names.join(" ")
     };
     let owners = fixture.send(by, "GET", path, &[], "").await.json();
-    assert_eq!(told(&owners), "active displayName emails id meta name userName");
+    assert_eq!(owner_names(&owners), "active displayName emails id meta name userName");
     assert_eq!(owners["Resources"][0]["emails"][0]["value"], format!("{MIRA}@no-address.invalid"));
-    assert!(told(&fixture.get(path).await).contains("groups"), "administrators see all of it");
+    assert!(owner_names(&fixture.get(path).await).contains("groups"), "administrators see all of it");
 }

@@ -30,7 +30,7 @@ pub(super) async fn scan_clients<K: Send>(
     let page = |access: ReadAccess<'_, View<'_>>, after: Option<&(_, ClientId)>| {
         access.clients(after.map(|(_, id)| id), MAX_PAGE)
     };
-    call.scan::<Clients, K>(Permission::ReadClients, TOO_MANY, page, map_client).await
+    call.scan_table::<Clients, K>(Permission::ReadClients, TOO_MANY, page, map_client).await
 }
 
 /// Returns a search for all clients or, if the request sets `drOnly`, only for dynamically registered ones.

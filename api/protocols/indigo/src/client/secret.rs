@@ -10,6 +10,7 @@ use woad_identity::step::TransactionStep;
 use super::load_client;
 use super::view::ClientView;
 use crate::operation::{CreatedResponse, IamCall, Operation, OperationTable};
+use crate::path::ClientPath;
 
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let token = Operation::post("/iam/api/clients/{client}/rat", "Issue a new registration access token for a client");
@@ -20,10 +21,10 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
         .with(&Operation::patch("/iam/api/clients/{client}/reset-client", reset), reset_credentials)
 }
 
-async fn rotate_secret(call: IamCall) -> Result<CreatedResponse<ClientView>, IamError> {
+async fn rotate_secret(call: IamCall<(), ClientPath>) -> Result<CreatedResponse<ClientView>, IamError> {
     let secret = ClientSecret::from_random(&call.services.random()?);
     let done = call.transact(|tx| {
-        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        let id = load_client(&call, &call.path.client, tx, Permission::ManageClients)?.key.1;
         let revocation = RevocationScope::SecretOnly;
         let client =
             client::rotate_secret(tx, call.realm_id(), &id, &secret, revocation, &call.caller).into_result()?;
@@ -32,10 +33,10 @@ async fn rotate_secret(call: IamCall) -> Result<CreatedResponse<ClientView>, Iam
     done.await.map(|done| CreatedResponse(done.value))
 }
 
-async fn rotate_registration_token(call: IamCall) -> Result<CreatedResponse<ClientView>, IamError> {
+async fn rotate_registration_token(call: IamCall<(), ClientPath>) -> Result<CreatedResponse<ClientView>, IamError> {
     let token = OpaqueToken::from_random(&call.services.random()?);
     let done = call.transact(|tx| {
-        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        let id = load_client(&call, &call.path.client, tx, Permission::ManageClients)?.key.1;
         let client = registration::set_token(tx, call.realm_id(), &id, Some(&token), &call.caller).into_result()?;
         Ok(ClientView::from_client(&call.realm.row, &id, &client)?.with_token(&token))
     });
@@ -43,10 +44,10 @@ async fn rotate_registration_token(call: IamCall) -> Result<CreatedResponse<Clie
 }
 
 /// Resets a client's credentials and returns the new secret, or an empty string for a client that uses no secret.
-async fn reset_credentials(call: IamCall) -> Result<Json<String>, IamError> {
+async fn reset_credentials(call: IamCall<(), ClientPath>) -> Result<Json<String>, IamError> {
     let secret = ClientSecret::from_random(&call.services.random()?);
     let done = call.transact(|tx| {
-        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        let id = load_client(&call, &call.path.client, tx, Permission::ManageClients)?.key.1;
         let reset = client::reset_credentials(tx, call.realm_id(), &id, &secret, &call.caller)?;
         Ok(reset.into_inner().map_err(IamError::from)?)
     });

@@ -7,7 +7,8 @@ use woad_identity::client;
 use woad_identity::step::TransactionStep;
 
 use super::load_client;
-use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
+use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::path::ClientPath;
 
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let patch = Operation::patch;
@@ -20,37 +21,37 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
         )
 }
 
-async fn set_active(call: &IamCall, active: bool) -> Result<EmptyResponse<200>, IamError> {
+async fn set_active(call: &MemberCall, path: &ClientPath, active: bool) -> Result<EmptyResponse<200>, IamError> {
     let done = call.transact(|tx| {
-        let id = load_client(call, tx, Permission::ManageClients)?.key.1;
+        let id = load_client(call, &path.client, tx, Permission::ManageClients)?.key.1;
         client::set_active(tx, call.realm_id(), &id, active, &call.caller).into_result()?;
         Ok(())
     });
     done.await.map(|_| EmptyResponse)
 }
 
-async fn enable(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
-    set_active(&call, true).await
+async fn enable(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {
+    set_active(&call, &call.path, true).await
 }
 
-async fn disable(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
-    set_active(&call, false).await
+async fn disable(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {
+    set_active(&call, &call.path, false).await
 }
 
 /// Revokes access tokens as well, which would otherwise outlive the refresh token that they were issued with.
-async fn revoke_tokens(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
+async fn revoke_tokens(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {
     let done = call.transact(|tx| {
-        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        let id = load_client(&call, &call.path.client, tx, Permission::ManageClients)?.key.1;
         Ok(client::revoke_tokens(tx, call.realm_id(), &id, &call.caller).into_result()?)
     });
     done.await.map(|_| EmptyResponse)
 }
 
-async fn revoke_access_tokens(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
+async fn revoke_access_tokens(call: IamCall<(), ClientPath>) -> Result<EmptyResponse<200>, IamError> {
     // Every token issued before this request has this revision or an earlier one.
     let until = call.read(|view| Ok(view.revision())).await?;
     let done = call.transact(|tx| {
-        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        let id = load_client(&call, &call.path.client, tx, Permission::ManageClients)?.key.1;
         Ok(client::revoke_access_tokens(tx, call.realm_id(), &id, until, &call.caller).into_result()?)
     });
     done.await.map(|_| EmptyResponse)

@@ -7,9 +7,10 @@ use woad_identity::group;
 use woad_identity::step::TransactionStep;
 
 use super::load_group;
-use crate::fields::{SetAttributeRequest, parse_group_id as named_group};
+use crate::fields::{SetAttributeRequest, parse_group_id};
 use crate::objects::AttributeObject;
 use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
+use crate::path::IdPath;
 
 const PATH: &str = "/iam/group/{id}/attributes";
 
@@ -19,15 +20,15 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
         .with(&Operation::delete(PATH, "Remove a group attribute").query(&["name"]), remove)
 }
 
-async fn list(call: IamCall) -> Result<Json<Vec<AttributeObject>>, IamError> {
-    let id = named_group(&call, 0)?;
+async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<AttributeObject>>, IamError> {
+    let id = parse_group_id(&call.path.id)?;
     let group = call.read(|view| load_group(&call, view, Permission::ReadGroup(id), id)).await?;
     Ok(Json(group.row.attributes.iter().map(AttributeObject::from).collect()))
 }
 
-async fn set(call: IamCall<SetAttributeRequest>) -> Result<EmptyResponse<200>, IamError> {
+async fn set(call: IamCall<SetAttributeRequest, IdPath>) -> Result<EmptyResponse<200>, IamError> {
     let attribute = call.body(Permission::Administer).await?.validate();
-    let id = named_group(&call, 0);
+    let id = parse_group_id(&call.path.id);
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;
@@ -37,8 +38,8 @@ async fn set(call: IamCall<SetAttributeRequest>) -> Result<EmptyResponse<200>, I
     done.await.map(|_| EmptyResponse)
 }
 
-async fn remove(call: IamCall) -> Result<(), IamError> {
-    let (id, attribute) = (named_group(&call, 0), SetAttributeRequest::parse_params(&call));
+async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
+    let (id, attribute) = (parse_group_id(&call.path.id), SetAttributeRequest::parse_params(&call));
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;

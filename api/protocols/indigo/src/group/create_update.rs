@@ -11,8 +11,9 @@ use woad_identity::group::{self, CreateGroupError, GroupPatch, MAX_FULL_NAME, Ne
 use woad_identity::step::{HandlerError, TransactionStep};
 
 use super::load_group;
-use crate::fields::{NAME_PATTERN, is_valid_name, parse_group_id as named_group};
-use crate::operation::{CreatedResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::fields::{NAME_PATTERN, is_valid_name, parse_group_id};
+use crate::operation::{CreatedResponse, IamCall, Operation, OperationTable};
+use crate::path::IdPath;
 
 /// Maximum length of a description in characters: the size of INDIGO IAM's database column.
 const MAX_DESCRIPTION_CHARS: usize = 512;
@@ -81,12 +82,13 @@ fn validate_description(description: Option<String>) -> Result<String, IamError>
     Ok(description)
 }
 
+/// Loads a group. `requested_id` is the ID in the path, for the error message; it is empty for a new group.
 fn load_view<R: Read>(
     access: ReadAccess<'_, R>,
-    call: &MemberCall,
+    requested_id: &str,
     id: GroupId,
 ) -> Result<GroupView, HandlerError<IamError>> {
-    let group = access.group(id)?.ok_or_else(|| crate::fields::group_not_found(call.path_param(0)))?;
+    let group = access.group(id)?.ok_or_else(|| crate::fields::group_not_found(requested_id))?;
     let parent =
         group.row.parent().map(|id| Ok::<_, HandlerError<IamError>>((id, access.full_name(id)?))).transpose()?;
     Ok(GroupView {
@@ -133,13 +135,13 @@ async fn create(call: IamCall<CreateGroupRequest>) -> Result<CreatedResponse<Gro
     });
     let revision = done.await?.revision;
     // The caller who created the group may read it.
-    call.read_at(revision, |view| load_view(call.authorize_read(view, Permission::ReadGroup(id))?, &call, id))
+    call.read_at(revision, |view| load_view(call.authorize_read(view, Permission::ReadGroup(id))?, "", id))
         .await
         .map(CreatedResponse)
 }
 
-async fn update_description(call: IamCall<UpdateGroupRequest>) -> Result<Json<GroupView>, IamError> {
-    let id = named_group(&call, 0);
+async fn update_description(call: IamCall<UpdateGroupRequest, IdPath>) -> Result<Json<GroupView>, IamError> {
+    let id = parse_group_id(&call.path.id);
     let permission = id.as_ref().map_or(Permission::Administer, |id| Permission::ManageGroup(*id));
     let description = call.body(permission).await.and_then(|body| validate_description(body.description));
     let done = call.transact(|tx| {
@@ -151,7 +153,7 @@ async fn update_description(call: IamCall<UpdateGroupRequest>) -> Result<Json<Gr
         Ok(id)
     });
     let done = done.await?;
-    call.read_at(done.revision, |view| load_view(call.authorize_read(view, permission)?, &call, done.value))
+    call.read_at(done.revision, |view| load_view(call.authorize_read(view, permission)?, &call.path.id, done.value))
         .await
         .map(Json)
 }

@@ -10,6 +10,7 @@ use woad_identity::{GroupId, UserId};
 
 use crate::objects::{GroupObject, ObjectRenderer};
 use crate::operation::{IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, ScimResponse};
+use crate::path::AccountPath;
 
 /// Default page size when finding groups by label.
 const DEFAULT_LABEL_PAGE_SIZE: i64 = 100;
@@ -56,9 +57,9 @@ async fn find_by_label(call: IamCall) -> GroupListResult {
     find_page(&call, page, |_, lists| Ok(lists.groups_with_label("", name, value, page.range()))).await
 }
 
-async fn find_unsubscribed(call: IamCall) -> GroupListResult {
+async fn find_unsubscribed(call: IamCall<(), AccountPath>) -> GroupListResult {
     let page = PageRange::parse_strict(&call, "Invalid find group request")?;
-    let user = UserId::parse(call.path_param(0)).ok();
+    let user = UserId::parse(&call.path.account).ok();
     let text = call.param("filter").unwrap_or_default();
     find_page(&call, page, |access, lists| {
         let joined = user.map(|user| access.user_memberships(user)).transpose()?.unwrap_or_default();

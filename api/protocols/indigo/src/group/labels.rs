@@ -8,9 +8,10 @@ use woad_identity::group;
 use woad_identity::step::TransactionStep;
 
 use super::load_group;
-use crate::fields::{LabelView, SetLabelRequest, parse_group_id as named_group};
+use crate::fields::{LabelView, SetLabelRequest, parse_group_id};
 use crate::objects::LabelObject;
 use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
+use crate::path::IdPath;
 
 const PATH: &str = "/iam/group/{id}/labels";
 
@@ -20,15 +21,15 @@ pub(super) fn add_operations(all: OperationTable) -> OperationTable {
         .with(&Operation::delete(PATH, "Remove a group label").query(&["prefix", "name"]), remove)
 }
 
-async fn list(call: IamCall) -> Result<Json<Vec<LabelView>>, IamError> {
-    let id = named_group(&call, 0)?;
+async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<LabelView>>, IamError> {
+    let id = parse_group_id(&call.path.id)?;
     let group = call.read(|view| load_group(&call, view, Permission::ReadGroups, id)).await?;
     Ok(Json(group.row.labels.iter().map(|label| LabelView::from(LabelObject::from(label))).collect()))
 }
 
-async fn set(call: IamCall<SetLabelRequest>) -> Result<EmptyResponse<200>, IamError> {
+async fn set(call: IamCall<SetLabelRequest, IdPath>) -> Result<EmptyResponse<200>, IamError> {
     let label = call.body(Permission::Administer).await?.validate();
-    let id = named_group(&call, 0);
+    let id = parse_group_id(&call.path.id);
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;
@@ -38,8 +39,8 @@ async fn set(call: IamCall<SetLabelRequest>) -> Result<EmptyResponse<200>, IamEr
     done.await.map(|_| EmptyResponse)
 }
 
-async fn remove(call: IamCall) -> Result<(), IamError> {
-    let (id, label) = (named_group(&call, 0), SetLabelRequest::parse_params(&call));
+async fn remove(call: IamCall<(), IdPath>) -> Result<(), IamError> {
+    let (id, label) = (parse_group_id(&call.path.id), SetLabelRequest::parse_params(&call));
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;

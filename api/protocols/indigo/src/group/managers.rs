@@ -7,13 +7,14 @@ use woad_identity::access::Permission;
 
 use crate::objects::{ObjectRenderer, UserObject};
 use crate::operation::{IamCall, Operation, OperationTable, load_each};
+use crate::path::IdPath;
 
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get("/iam/group/{id}/group-managers", "List a group's managers"), list)
 }
 
-async fn list(call: IamCall) -> Result<Json<Vec<UserObject>>, IamError> {
-    let text = call.path_param(0);
+async fn list(call: IamCall<(), IdPath>) -> Result<Json<Vec<UserObject>>, IamError> {
+    let text = call.path.id.as_str();
     let id = GroupId::parse(text).ok();
     let permission = id.map_or(Permission::ReadUsers, Permission::ReadGroup);
     let managers = call.read(|view| {

@@ -16,8 +16,9 @@ use woad_http::host::{self, RealmLookupError};
 use woad_http::limits::MAX_JSON_BYTES;
 use woad_http::media_type::MediaType;
 use woad_http::{
-    BearerCall, BearerError, ErrorFormat, IamError, IncomingRequest, Rejection, RequestContext, RequirementKind,
-    RouteRequirement, Services, TokenLocation, UnavailableError, find_session_caller, json, multipart, scan_table,
+    BearerCall, BearerError, ErrorFormat, IamError, IncomingRequest, NoPath, Rejection, RequestContext,
+    RequirementKind, RouteRequirement, Services, TokenLocation, UnavailableError, find_session_caller, json, multipart,
+    scan_table,
 };
 use woad_identity::access::{self, AccountPart, Permission, ReadAccess};
 use woad_identity::listing::RealmLists;
@@ -40,7 +41,6 @@ pub(crate) struct MemberCall {
     /// The token's scopes, or `None` if the request comes from one of our own pages.
     scopes: Option<ScopeList>,
     context: RequestContext,
-    path_params: Vec<String>,
     /// The query parameters, followed by the form fields.
     params: Vec<(String, String)>,
     body: Bytes,
@@ -80,7 +80,7 @@ impl MemberCall {
         } else {
             let realm = host::resolve_realm(services, &incoming.context, &incoming.parts).await;
             let realm = realm.map_err(|error| match error {
-                RealmLookupError::Rejected(why) => reject(why.into()),
+                RealmLookupError::Rejected(reason) => reject(reason.into()),
                 RealmLookupError::Store(error) => reject(error.into()),
             })?;
             let caller = find_session_caller(services, &incoming.context, &incoming.parts, &realm).await;
@@ -90,7 +90,7 @@ impl MemberCall {
                 caller.or_else(|| allow_anonymous.then(|| Caller::anonymous(context.client_ip(), context.id.as_ref())));
             (incoming, realm, caller.ok_or_else(|| reject(BearerError::Missing.into()))?, None)
         };
-        let path_params = incoming.path_parameters().await.map_err(|why| reject(why.into()))?;
+        incoming.path::<NoPath>().await.map_err(|error| reject(error.into()))?;
         let query = parse_pairs(incoming.parts.uri.query().unwrap_or_default().as_bytes());
         let mut params = query.map_err(|error| reject(IamError::bad_request(error.to_string())))?;
         let mut body = Bytes::new();
@@ -98,7 +98,7 @@ impl MemberCall {
             let headers = &incoming.parts.headers;
             let forms = [MediaType::Form, MediaType::Multipart];
             let media = forms.into_iter().find(|form| form.check(headers).is_ok()).unwrap_or(MediaType::Scim);
-            body = incoming.read_bytes(media, MAX_JSON_BYTES).await.map_err(|why| reject(why.into()))?;
+            body = incoming.read_bytes(media, MAX_JSON_BYTES).await.map_err(|error| reject(error.into()))?;
             let form = match media {
                 MediaType::Form => parse_pairs(&body),
                 MediaType::Multipart => multipart::parse_pairs(&incoming.parts.headers, body.clone()).await,
@@ -107,13 +107,7 @@ impl MemberCall {
             params.extend(form.map_err(|error| reject(IamError::bad_request(error.to_string())))?);
         }
         let services = services.clone();
-        Ok(Self { caller, realm, services, scopes, context: incoming.context, path_params, params, body })
-    }
-
-    /// Returns the path parameter at this zero-based index.
-    #[must_use]
-    pub(crate) fn path_param(&self, index: usize) -> &str {
-        self.path_params.get(index).map_or("", String::as_str)
+        Ok(Self { caller, realm, services, scopes, context: incoming.context, params, body })
     }
 
     /// Returns a query parameter or a field of the form in the body. An empty value counts as present.
@@ -297,7 +291,7 @@ impl MemberCall {
     ///
     /// # Errors
     /// As [`Self::view`].
-    pub(crate) async fn scan<T: Table, K: Send>(
+    pub(crate) async fn scan_table<T: Table, K: Send>(
         &self,
         permission: Permission,
         too_many: &str,
@@ -342,19 +336,21 @@ impl MemberCall {
     }
 }
 
-/// A [`MemberCall`] whose body has type `B`. With `()`, it needs no body.
-pub(crate) struct IamCall<B = ()> {
+/// A [`MemberCall`] whose body has type `B` and whose path parameters have type `P`. With `()`, it needs no body.
+pub(crate) struct IamCall<B = (), P = NoPath> {
+    /// The path parameters.
+    pub(crate) path: P,
     member: MemberCall,
     body_type: PhantomData<fn() -> B>,
 }
 
-impl<B> IamCall<B> {
-    pub(super) const fn new(member: MemberCall) -> Self {
-        Self { member, body_type: PhantomData }
+impl<B, P> IamCall<B, P> {
+    pub(super) const fn new(member: MemberCall, path: P) -> Self {
+        Self { path, member, body_type: PhantomData }
     }
 }
 
-impl<B> Deref for IamCall<B> {
+impl<B, P> Deref for IamCall<B, P> {
     type Target = MemberCall;
 
     fn deref(&self) -> &MemberCall {
@@ -362,7 +358,7 @@ impl<B> Deref for IamCall<B> {
     }
 }
 
-impl<B: DeserializeOwned> IamCall<B> {
+impl<B: DeserializeOwned, P> IamCall<B, P> {
     /// Parses the body. `permission` is the permission that the operation needs: callers without it learn nothing about
     /// errors in the body.
     ///

@@ -7,9 +7,10 @@ use std::sync::Arc;
 use axum::response::{IntoResponse, Response};
 use http::{Method, StatusCode};
 use schemars::JsonSchema;
+use serde::de::DeserializeOwned;
 use serde_json::json;
 use woad_http::operation::{OpenApiDocument, OperationResponse, OperationSpec};
-use woad_http::{ErrorFormat, IamError, PublicCall, Route, Routes, Services};
+use woad_http::{ErrorFormat, IamError, PublicCall, Route, Routes, Services, WithPath};
 
 use super::call::OptionalMemberCall;
 use super::{IamCall, MemberCall};
@@ -74,17 +75,18 @@ impl Default for OperationTable {
 impl OperationTable {
     /// Adds an operation that requires an access token or a session.
     #[must_use]
-    pub(crate) fn with<B, A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
+    pub(crate) fn with<B, P, A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
     where
         B: JsonSchema + 'static,
+        P: DeserializeOwned + Send + 'static,
         A: OperationResponse,
-        F: Fn(IamCall<B>) -> Fut + Clone + Send + Sync + 'static,
+        F: Fn(IamCall<B, P>) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, IamError>> + Send + 'static,
     {
         let format = operation.error_format();
-        let serve = move |_: Services, call: MemberCall| {
+        let serve = move |_: Services, WithPath(call, path): WithPath<MemberCall, P>| {
             let handler = handler.clone();
-            async move { to_http_response(handler(IamCall::new(call)).await, format) }
+            async move { to_http_response(handler(IamCall::new(call, path)).await, format) }
         };
         self.describe::<B, A>(operation);
         let route = Route::new(operation.method.clone(), operation.path, serve).with_cors();
@@ -93,17 +95,18 @@ impl OperationTable {
 
     /// Adds an operation that anyone may call. The caller is still identified if the request has credentials.
     #[must_use]
-    pub(crate) fn with_optional_auth<B, A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
+    pub(crate) fn with_optional_auth<B, P, A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
     where
         B: JsonSchema + 'static,
+        P: DeserializeOwned + Send + 'static,
         A: OperationResponse,
-        F: Fn(IamCall<B>) -> Fut + Clone + Send + Sync + 'static,
+        F: Fn(IamCall<B, P>) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, IamError>> + Send + 'static,
     {
         let format = operation.error_format();
-        let serve = move |_: Services, OptionalMemberCall(call): OptionalMemberCall| {
+        let serve = move |_: Services, WithPath(OptionalMemberCall(call), path): WithPath<OptionalMemberCall, P>| {
             let handler = handler.clone();
-            async move { to_http_response(handler(IamCall::new(call)).await, format) }
+            async move { to_http_response(handler(IamCall::new(call, path)).await, format) }
         };
         self.describe::<B, A>(operation);
         let route = Route::new(operation.method.clone(), operation.path, serve).with_cors();

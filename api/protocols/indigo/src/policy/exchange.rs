@@ -15,6 +15,7 @@ use woad_identity::scope::Scope;
 
 use crate::objects::format_timestamp;
 use crate::operation::{EmptyResponse, IamCall, Operation, OperationTable};
+use crate::path::IdPath;
 
 const PATH: &str = "/iam/api/exchange/policies";
 const INVALID_POLICY: &str = "Invalid token exchange policy";
@@ -196,8 +197,8 @@ async fn create(call: IamCall<CreateExchangePolicyRequest>) -> Result<EmptyRespo
     Ok(EmptyResponse)
 }
 
-async fn delete(call: IamCall) -> Result<(), IamError> {
-    let text = call.path_param(0);
+async fn delete(call: IamCall<(), IdPath>) -> Result<(), IamError> {
+    let text = call.path.id.as_str();
     let not_found = || IamError::not_found(format!("Exchange policy not found for id: {text}"));
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;

@@ -15,6 +15,7 @@ use woad_identity::{DomainError, GroupId, UserId};
 
 use crate::objects::{ObjectRenderer, format_timestamp};
 use crate::operation::{EmptyResponse, IamCall, MemberCall, Operation, OperationTable};
+use crate::path::IdPath;
 
 const PATH: &str = "/iam/scope_policies";
 const ITEM_PATH: &str = "/iam/scope_policies/{id}";
@@ -201,12 +202,12 @@ fn map_create_error(error: &CreatePolicyError) -> IamError {
     }
 }
 
-fn parse_policy_id(call: &MemberCall) -> Result<PolicyId, IamError> {
-    let text = call.path_param(0);
+fn parse_policy_id(path: &IdPath) -> Result<PolicyId, IamError> {
+    let text = path.id.as_str();
     text.parse().map(PolicyId).map_err(|_| policy_not_found(text))
 }
 
-async fn parse_fields(call: &IamCall<SaveScopePolicyRequest>) -> Result<PolicyFields, IamError> {
+async fn parse_fields<P>(call: &IamCall<SaveScopePolicyRequest, P>) -> Result<PolicyFields, IamError> {
     call.body(Permission::Administer)
         .await
         .map_err(|error| super::map_parse_error(INVALID_POLICY, error))?
@@ -225,10 +226,10 @@ async fn list(call: IamCall) -> Result<Json<Vec<ScopePolicyView>>, IamError> {
     load_policies(&call).await.map(Json)
 }
 
-async fn show(call: IamCall) -> Result<Json<ScopePolicyView>, IamError> {
+async fn show(call: IamCall<(), IdPath>) -> Result<Json<ScopePolicyView>, IamError> {
     let found = call.read(|read| {
         let access = call.authorize_read(read, Permission::ReadRealm)?;
-        let policy = access.policy(parse_policy_id(&call)?)?.ok_or_else(|| policy_not_found(call.path_param(0)))?;
+        let policy = access.policy(parse_policy_id(&call.path)?)?.ok_or_else(|| policy_not_found(&call.path.id))?;
         Ok(render_policy(access, &call, &policy)?)
     });
     found.await.map(Json)
@@ -245,7 +246,7 @@ async fn create(call: IamCall<SaveScopePolicyRequest>) -> Result<EmptyResponse<2
     Ok(EmptyResponse)
 }
 
-async fn replace(call: IamCall<SaveScopePolicyRequest>) -> Result<(), IamError> {
+async fn replace(call: IamCall<SaveScopePolicyRequest, IdPath>) -> Result<(), IamError> {
     let fields = parse_fields(&call).await;
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
@@ -253,7 +254,7 @@ async fn replace(call: IamCall<SaveScopePolicyRequest>) -> Result<(), IamError> 
         // back.
         let stored = call
             .authorize_read(tx, Permission::Administer)?
-            .policy(parse_policy_id(&call)?)?
+            .policy(parse_policy_id(&call.path)?)?
             .map(|stored| stored.row.to_fields())
             .transpose()?;
         let mut fields = fields.clone()?;
@@ -261,10 +262,10 @@ async fn replace(call: IamCall<SaveScopePolicyRequest>) -> Result<(), IamError> 
             fields.attribute = stored.attribute;
             fields.block_parents = stored.block_parents && fields.denies_paths();
         }
-        let done = policy::update(tx, call.realm_id(), parse_policy_id(&call)?, &fields, None, &call.caller)?;
+        let done = policy::update(tx, call.realm_id(), parse_policy_id(&call.path)?, &fields, None, &call.caller)?;
         let map_error = |error| -> HandlerError<IamError> {
             match error {
-                UpdatePolicyError::NotFound => policy_not_found(call.path_param(0)).into(),
+                UpdatePolicyError::NotFound => policy_not_found(&call.path.id).into(),
                 UpdatePolicyError::Invalid(error) => map_create_error(&error).into(),
                 UpdatePolicyError::RevisionMismatch => IamError::from(DomainError::from(error)).into(),
             }
@@ -274,11 +275,11 @@ async fn replace(call: IamCall<SaveScopePolicyRequest>) -> Result<(), IamError> 
     done.await.map(drop)
 }
 
-async fn delete(call: IamCall) -> Result<(), IamError> {
+async fn delete(call: IamCall<(), IdPath>) -> Result<(), IamError> {
     let done = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
-        let done = policy::delete(tx, call.realm_id(), parse_policy_id(&call)?, None, &call.caller)?;
-        Ok(done.into_inner().map_err(|_| policy_not_found(call.path_param(0)))?)
+        let done = policy::delete(tx, call.realm_id(), parse_policy_id(&call.path)?, None, &call.caller)?;
+        Ok(done.into_inner().map_err(|_| policy_not_found(&call.path.id))?)
     });
     done.await.map(drop)
 }

@@ -12,10 +12,10 @@ async fn scope_policies_are_created_replaced_and_deleted() {
         "description": "No <b>writing</b>", "scopes": ["storage.modify:/cms"], "account": null,
     });
     assert_eq!(fixture.send_change("POST", "/iam/scope_policies", deny.clone()).await, (201, json!("")));
-    let made = fixture.get("/iam/scope_policies/2").await;
+    let created = fixture.get("/iam/scope_policies/2").await;
     let location = format!("https://iam.example.org/scim/Groups/{CMS}");
-    assert_eq!(made["group"], json!({ "uuid": CMS.to_string(), "name": "cms", "location": location }));
-    assert_eq!((&made["description"], &made["account"]), (&deny["description"], &Value::Null));
+    assert_eq!(created["group"], json!({ "uuid": CMS.to_string(), "name": "cms", "location": location }));
+    assert_eq!((&created["description"], &created["account"]), (&deny["description"], &Value::Null));
     let again = fixture.send_change("POST", "/iam/scope_policies", deny.clone()).await;
     let text = "Duplicate policy error: found equivalent policies in repository with ids: 2";
     assert_eq!(again, (400, json!({ "error": text })));
@@ -61,12 +61,12 @@ async fn invalid_scope_policy_is_rejected_with_indigo_iam_messages() {
             "no group found for the given UUID",
         ),
     ] {
-        let told = fixture.send_change("POST", "/iam/scope_policies", policy.clone()).await;
-        assert_eq!(told, (400, json!({ "error": text })), "{policy}");
+        let response = fixture.send_change("POST", "/iam/scope_policies", policy.clone()).await;
+        assert_eq!(response, (400, json!({ "error": text })), "{policy}");
     }
     let unreadable = fixture.send_change("POST", "/iam/scope_policies", json!({ "scopes": 1 })).await.1;
-    let words = "Invalid scope policy: could not parse the policy JSON representation";
-    assert!(unreadable["error"].as_str().is_some_and(|text| text.starts_with(words)), "{unreadable}");
+    let expected = "Invalid scope policy: could not parse the policy JSON representation";
+    assert!(unreadable["error"].as_str().is_some_and(|text| text.starts_with(expected)), "{unreadable}");
 }
 
 const EXCHANGE_PATH: &str = "/iam/api/exchange/policies";
@@ -81,14 +81,14 @@ async fn exchange_policies_are_created_and_deleted() {
         "scopePolicies": [{ "rule": "PERMIT", "type": "EQ", "matchParam": "openid" }],
     });
     assert_eq!(fixture.send_change("POST", EXCHANGE_PATH, policy.clone()).await, (201, json!("")));
-    let made = fixture.get(EXCHANGE_PATH).await[before].clone();
+    let created = fixture.get(EXCHANGE_PATH).await[before].clone();
     for (name, value) in policy.as_object().unwrap() {
-        assert_eq!(&made[name], value, "{name}");
+        assert_eq!(&created[name], value, "{name}");
     }
-    let one = format!("{EXCHANGE_PATH}/{}", made["id"]);
-    assert_eq!(fixture.send_change("DELETE", &one, Value::Null).await.0, 204);
-    let gone = json!({ "error": format!("Exchange policy not found for id: {}", made["id"]) });
-    assert_eq!(fixture.send_change("DELETE", &one, Value::Null).await, (404, gone));
-    let told = fixture.send_change("POST", EXCHANGE_PATH, json!({ "rule": "PERMIT" })).await;
-    assert_eq!(told.1["error"], "Invalid token exchange policy: null origin client matching policy");
+    let item_path = format!("{EXCHANGE_PATH}/{}", created["id"]);
+    assert_eq!(fixture.send_change("DELETE", &item_path, Value::Null).await.0, 204);
+    let gone = json!({ "error": format!("Exchange policy not found for id: {}", created["id"]) });
+    assert_eq!(fixture.send_change("DELETE", &item_path, Value::Null).await, (404, gone));
+    let response = fixture.send_change("POST", EXCHANGE_PATH, json!({ "rule": "PERMIT" })).await;
+    assert_eq!(response.1["error"], "Invalid token exchange policy: null origin client matching policy");
 }

@@ -11,9 +11,10 @@ use woad_identity::{DomainError, RequestId};
 
 use super::view::{RegistrationView, status_name};
 use crate::operation::{IamCall, MemberCall};
+use crate::path::RegistrationPath;
 
-pub(super) async fn approve(call: IamCall) -> Result<Json<RegistrationView>, IamError> {
-    apply_decision(&call, &RegistrationDecision::Approve { labels: Vec::new() }).await
+pub(super) async fn approve(call: IamCall<(), RegistrationPath>) -> Result<Json<RegistrationView>, IamError> {
+    apply_decision(&call, &call.path, &RegistrationDecision::Approve { labels: Vec::new() }).await
 }
 
 /// The reason for rejecting a registration request. INDIGO IAM's older dashboard sends it as a form or in the query.
@@ -25,35 +26,38 @@ pub(super) struct RejectRegistrationRequest {
     do_not_send_email: bool,
 }
 
-pub(super) async fn reject(call: IamCall<RejectRegistrationRequest>) -> Result<Json<RegistrationView>, IamError> {
+pub(super) async fn reject(
+    call: IamCall<RejectRegistrationRequest, RegistrationPath>,
+) -> Result<Json<RegistrationView>, IamError> {
     let is_form = call.param("motivation").is_some() || call.param("doNotSendEmail").is_some();
     let body = if is_form || !call.has_body() { RejectRegistrationRequest::default() } else { call.public_body()? };
     let reason = call.param("motivation").map(str::to_owned).or(body.motivation).unwrap_or_default();
     let silent = call.param("doNotSendEmail").map_or(body.do_not_send_email, |text| text.eq_ignore_ascii_case("true"));
-    apply_decision(&call, &RegistrationDecision::Reject { reason, notify: !silent }).await
+    apply_decision(&call, &call.path, &RegistrationDecision::Reject { reason, notify: !silent }).await
 }
 
 async fn apply_decision(
     call: &MemberCall,
+    path: &RegistrationPath,
     decision: &RegistrationDecision,
 ) -> Result<Json<RegistrationView>, IamError> {
     // A malformed ID becomes one that cannot exist.
-    let id = RequestId::parse(call.path_param(0)).unwrap_or(RequestId([0; 16]));
+    let id = RequestId::parse(&path.request).unwrap_or(RequestId([0; 16]));
     let fresh = LinkRandomness::new(call.services.random()?, call.services.random()?);
     let done = call.transact(|tx| {
         let realm = call.load_realm(tx)?;
         let decided = decide(tx, &realm, id, decision, &fresh, &call.caller)?.into_inner();
         Ok(RegistrationView::from_stored(
-            decided.map_err(|error| HandlerError::Response(map_decide_error(call, error)))?,
+            decided.map_err(|error| HandlerError::Response(map_decide_error(path, error)))?,
         )?)
     });
     Ok(Json(done.await?.value))
 }
 
-fn map_decide_error(call: &MemberCall, error: DecideRegistrationError) -> IamError {
+fn map_decide_error(path: &RegistrationPath, error: DecideRegistrationError) -> IamError {
     match error {
         DecideRegistrationError::NotFound(_) => {
-            IamError::not_found(format!("No request mapped to uuid [{}]", call.path_param(0)))
+            IamError::not_found(format!("No request mapped to uuid [{}]", path.request))
         }
         DecideRegistrationError::AlreadyDecided { from, to } => IamError::bad_request(format!(
             "Bad status transition from [{}] to [{}]",

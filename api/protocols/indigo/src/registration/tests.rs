@@ -58,8 +58,8 @@ async fn a_registration_goes_from_new_to_approved() {
     assert_eq!(created, expected);
 
     let token = emailed_token(&fixture);
-    let shown = fixture.send(TestCaller::Anonymous, "GET", &format!("/registration/verify/{token}"), &[], "").await;
-    assert_eq!((shown.status, shown.location()), (303, format!("/register/confirm/{token}").as_str()));
+    let fetched = fixture.send(TestCaller::Anonymous, "GET", &format!("/registration/verify/{token}"), &[], "").await;
+    assert_eq!((fetched.status, fetched.location()), (303, format!("/register/confirm/{token}").as_str()));
     let (form, body) = ([("content-type", FORM_CONTENT_TYPE)], format!("token={token}"));
     assert_eq!(fixture.send(TestCaller::Anonymous, "POST", "/registration/verify", &form, &body).await.status, 303);
     let by = TestCaller::ClientToken(APPROVER_SCOPES);
@@ -67,7 +67,7 @@ async fn a_registration_goes_from_new_to_approved() {
     assert_eq!((&pending[0]["status"], pending.as_array().unwrap().len()), (&json!("CONFIRMED"), 1));
 
     let (approve, reject) =
-        ["approve", "reject"].map(|what| format!("/registration/{what}/{}", created["uuid"].as_str().unwrap())).into();
+        ["approve", "reject"].map(|name| format!("/registration/{name}/{}", created["uuid"].as_str().unwrap())).into();
     let (status, approved) = send_json(&fixture, by, &approve, &json!({})).await;
     assert_eq!((status, &approved["status"]), (200, &json!("APPROVED")));
     let (status, said) = send_json(&fixture, by, &reject, &json!({ "motivation": "late" })).await;
@@ -139,7 +139,7 @@ async fn password_in_a_registration_request_is_ignored() {
     assert_eq!((confirmed.status, confirmed.header("set-cookie")), (303, ""));
     let path = format!("/registration/approve/{}", applied.json()["uuid"].as_str().unwrap());
     assert_eq!(send_json(&fixture, TestCaller::ClientToken(APPROVER_SCOPES), &path, &json!({})).await.0, 200);
-    let id = fixture.read_as_system(|seen| seen.user_by_name("lena")).unwrap().key.1;
+    let id = fixture.read_as_system(|item| item.user_by_name("lena")).unwrap().key.1;
     assert!(!fixture.read_as_system(|seen| seen.has_password(id)));
 }
 

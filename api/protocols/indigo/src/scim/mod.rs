@@ -30,7 +30,7 @@ const DEFAULT_PAGE_SIZE: i64 = 100;
 #[must_use]
 pub fn routes() -> Routes<Services> {
     let all = groups::add_operations(users::add_operations(OperationTable::default()));
-    all.with(&Operation::get("/scim/Me", "Oneself").scim(), me::show)
+    all.with(&Operation::get("/scim/Me", "Get your own user record").scim(), me::show)
         .with(&Operation::patch("/scim/Me", "Update your own user record").scim(), me::patch)
         .into_routes("/scim/openapi.json", "Woad: INDIGO IAM SCIM API")
 }

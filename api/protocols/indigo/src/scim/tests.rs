@@ -172,11 +172,11 @@ async fn user_is_updated_by_partial_patches() {
     ] {
         assert_eq!(fixture.patch(&path, op, value.clone()).await, (204, Value::Null), "{value}");
     }
-    let shown = fixture.get(&path).await;
-    assert_eq!((&shown["active"], &shown["name"]["formatted"]), (&json!(false), &json!("Mira Kowal")));
-    assert_eq!(shown["emails"], json!([{ "type": "work", "value": "mk@lab.example", "primary": true }]));
-    assert_eq!(shown["photos"], json!([{ "value": "https://lab.example/mira.png", "type": "photo" }]));
-    let extra = &shown[INDIGO_USER];
+    let fetched = fixture.get(&path).await;
+    assert_eq!((&fetched["active"], &fetched["name"]["formatted"]), (&json!(false), &json!("Mira Kowal")));
+    assert_eq!(fetched["emails"], json!([{ "type": "work", "value": "mk@lab.example", "primary": true }]));
+    assert_eq!(fetched["photos"], json!([{ "value": "https://lab.example/mira.png", "type": "photo" }]));
+    let extra = &fetched[INDIGO_USER];
     assert_eq!((&extra["serviceAccount"], &extra["affiliation"]), (&json!(true), &json!("INFN")));
     assert_eq!(extra["certificates"][0]["subjectDn"], "CN=Mira,O=Lab,C=IT");
     assert_eq!(extra["sshKeys"][0]["value"], format!("ssh-ed25519 {SSH_KEY}"));
@@ -202,8 +202,8 @@ async fn user_is_updated_by_partial_patches() {
     ] {
         assert_eq!(fixture.patch(&path, "remove", value.clone()).await.0, 204, "{value}");
     }
-    let shown = fixture.get(&path).await;
-    assert!(shown.get("photos").is_none() && shown[INDIGO_USER].get("certificates").is_none(), "{shown}");
+    let fetched = fixture.get(&path).await;
+    assert!(fetched.get("photos").is_none() && fetched[INDIGO_USER].get("certificates").is_none(), "{fetched}");
     for (body, detail) in [
         (patch_body("replace", json!({ "displayName": "x" })), "replace operation not supported"),
         (patch_body("remove", json!({ "userName": "x" })), "remove operation not supported"),
@@ -250,7 +250,7 @@ async fn user_without_email_gets_a_placeholder() {
     let mut whole = user_body("bare");
     whole["emails"][0]["value"] = address.into();
     assert_eq!(fixture.call("PUT", &path, whole).await.0, 200);
-    let real = fixture.realm.read_as_system(|seen| seen.user(ANNA)).unwrap();
+    let real = fixture.realm.read_as_system(|item| item.user(ANNA)).unwrap();
     assert_eq!(real.row.emails, []);
 }
 
@@ -270,7 +270,7 @@ async fn paging_terminates_and_returns_each_user_once() {
             let page = fixture.get(&format!("/scim/Users?startIndex={start}&count=10")).await;
             let items = page["itemsPerPage"].as_u64().unwrap();
             let users = page["Resources"].as_array().unwrap();
-            seen.extend(users.iter().map(|one| one["userName"].as_str().unwrap().to_owned()));
+            seen.extend(users.iter().map(|item| item["userName"].as_str().unwrap().to_owned()));
             start += if by_entries { items } else { 10 };
             if start > page["totalResults"].as_u64().unwrap() {
                 break;
@@ -280,9 +280,9 @@ async fn paging_terminates_and_returns_each_user_once() {
         seen.dedup();
         assert_eq!(seen.len(), 25);
     }
-    let behind = fixture.get("/scim/Users?startIndex=201&count=100").await;
+    let past_end = fixture.get("/scim/Users?startIndex=201&count=100").await;
     assert_eq!(
-        (&behind["totalResults"], &behind["Resources"], &behind["startIndex"]),
+        (&past_end["totalResults"], &past_end["Resources"], &past_end["startIndex"]),
         (&json!(25), &json!([]), &json!(201))
     );
     let counted = fixture.get("/scim/Users?count=0").await;
@@ -364,7 +364,7 @@ async fn bulk_request_creates_several_users() {
     let (status, done) = fixture.call("POST", "/scim/Users/Bulk", json!({ "operations": operations })).await;
     assert_eq!(status, 200, "{done}");
     let statuses: Vec<&str> =
-        done["operations"].as_array().unwrap().iter().map(|one| one["status"].as_str().unwrap()).collect();
+        done["operations"].as_array().unwrap().iter().map(|item| item["status"].as_str().unwrap()).collect();
     assert_eq!(statuses, ["201", "200", "409", "400"]);
     assert_eq!(done["operations"][2]["errorResponse"]["detail"], "A user with username 'mira' already exists");
     assert_eq!(fixture.get("/scim/Users?filters=active%20eq%20false").await["totalResults"], 1);
@@ -459,8 +459,8 @@ async fn users_can_patch_their_own_record_by_id() {
     };
     let key = json!({ INDIGO_USER: { "sshKeys": [{ "display": "laptop", "value": SSH_KEY }] } });
     assert_eq!(send("PATCH", ANNA, patch_body("add", key.clone())).await, (204, Value::Null));
-    let shown = send("GET", ANNA, Value::Null).await.1;
-    assert_eq!(shown[INDIGO_USER]["sshKeys"][0]["display"], "laptop");
+    let fetched = send("GET", ANNA, Value::Null).await.1;
+    assert_eq!(fetched[INDIGO_USER]["sshKeys"][0]["display"], "laptop");
     assert_eq!(send("PATCH", ANNA, patch_body("remove", key.clone())).await.0, 204);
     let error = send("PATCH", ANNA, patch_body("replace", json!({ "active": false }))).await;
     assert_eq!((error.0, &error.1["detail"]), (400, &json!("Replace user active status not supported")));
@@ -483,8 +483,8 @@ async fn client_sees_only_user_data_covered_by_its_scopes() {
         let mut expected = [&always[..], extra].concat();
         expected.sort_unstable();
         for path in ["/scim/Me".to_owned(), format!("/scim/Users/{ANNA}")] {
-            let shown = fixture.send("GET", &path, &[("authorization", &token)], &Value::Null).await.json();
-            let mut names: Vec<&str> = shown.as_object().unwrap().keys().map(String::as_str).collect();
+            let fetched = fixture.send("GET", &path, &[("authorization", &token)], &Value::Null).await.json();
+            let mut names: Vec<&str> = fetched.as_object().unwrap().keys().map(String::as_str).collect();
             names.sort_unstable();
             assert_eq!(names, expected, "{path} with {scopes}");
         }

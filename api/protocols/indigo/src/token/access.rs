@@ -8,6 +8,7 @@ use woad_identity::token;
 
 use super::token_not_found;
 use crate::operation::{DEFAULT_PAGE_SIZE, IamCall, ListResponse, Operation, OperationTable, PageRange};
+use crate::path::IdPath;
 
 const PATH: &str = "/iam/api/access-tokens";
 
@@ -27,8 +28,8 @@ async fn list(call: IamCall) -> Result<Json<ListResponse<String>>, IamError> {
     Ok(Json(page.to_response(0, Vec::new()).with_page_numbers()))
 }
 
-async fn revoke_one(call: IamCall) -> Result<(), IamError> {
-    let id = call.path_param(0);
+async fn revoke_one(call: IamCall<(), IdPath>) -> Result<(), IamError> {
+    let id = call.path.id.as_str();
     let result = call.transact(|tx| {
         let revoked = token::revoke_by_id(tx, call.realm_id(), id, &call.caller)?.into_inner();
         Ok(revoked.map_err(|_| token_not_found(id))?)

@@ -10,6 +10,7 @@ use woad_identity::token::GrantId;
 use super::token_not_found;
 use super::view::RefreshTokenView;
 use crate::operation::{IamCall, Operation, OperationTable};
+use crate::path::IdPath;
 
 const ITEM_PATH: &str = "/api/tokens/refresh/{id}";
 
@@ -39,8 +40,8 @@ async fn list_refresh_tokens(call: IamCall) -> Result<Json<Vec<RefreshTokenView>
     tokens.await.map(Json)
 }
 
-async fn show(call: IamCall) -> Result<Json<RefreshTokenView>, IamError> {
-    let (user_id, text) = (call.require_user()?, call.path_param(0));
+async fn show(call: IamCall<(), IdPath>) -> Result<Json<RefreshTokenView>, IamError> {
+    let (user_id, text) = (call.require_user()?, call.path.id.as_str());
     let token = call.read(|view| {
         let reader = call.authorize_read(view, Permission::ReadOwned(user_id))?;
         let id = GrantId::parse(text).map_err(|_| token_not_found(text))?;
@@ -50,8 +51,8 @@ async fn show(call: IamCall) -> Result<Json<RefreshTokenView>, IamError> {
     token.await.map(Json)
 }
 
-async fn revoke(call: IamCall) -> Result<(), IamError> {
-    let (user_id, text) = (call.require_user()?, call.path_param(0));
+async fn revoke(call: IamCall<(), IdPath>) -> Result<(), IamError> {
+    let (user_id, text) = (call.require_user()?, call.path.id.as_str());
     let result = call.transact(|tx| {
         let reader = call.authorize_read(tx, Permission::ManageSessions(user_id))?;
         let id = GrantId::parse(text).map_err(|_| token_not_found(text))?;

@@ -10,6 +10,7 @@ use woad_identity::token::{self, GrantId};
 use super::token_not_found;
 use super::view::RefreshTokenView;
 use crate::operation::{IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, load_each};
+use crate::path::IdPath;
 
 const TOO_MANY: &str = "refresh tokens, too many to list: specify a user with userId";
 /// Page size when the request has no `count`.
@@ -47,7 +48,7 @@ async fn find_grant_ids(call: &MemberCall) -> Result<Vec<GrantId>, IamError> {
     let page = |reader: ReadAccess<'_, View<'_>>, after: Option<&(_, GrantId)>| {
         reader.refresh_families(after.map(|(_, id)| *id), MAX_PAGE)
     };
-    call.scan::<RefreshFamilies, _>(Permission::ReadRealm, TOO_MANY, page, |reader, family| {
+    call.scan_table::<RefreshFamilies, _>(Permission::ReadRealm, TOO_MANY, page, |reader, family| {
         if !matches_client(&family.row.grant()?.client_id) {
             return Ok(None);
         }
@@ -69,8 +70,8 @@ async fn list(call: IamCall) -> Result<Json<ListResponse<RefreshTokenView>>, Iam
     Ok(Json(page.to_response(total, views.await?).with_page_numbers()))
 }
 
-async fn show(call: IamCall) -> Result<Json<RefreshTokenView>, IamError> {
-    let text = call.path_param(0);
+async fn show(call: IamCall<(), IdPath>) -> Result<Json<RefreshTokenView>, IamError> {
+    let text = call.path.id.as_str();
     let token = call.read(|view| {
         let reader = call.authorize_read(view, Permission::ReadRealm)?;
         let id = GrantId::parse(text).map_err(|_| token_not_found(text))?;
@@ -82,8 +83,8 @@ async fn show(call: IamCall) -> Result<Json<RefreshTokenView>, IamError> {
     token.await.map(Json)
 }
 
-async fn revoke(call: IamCall) -> Result<(), IamError> {
-    let text = call.path_param(0);
+async fn revoke(call: IamCall<(), IdPath>) -> Result<(), IamError> {
+    let text = call.path.id.as_str();
     let result = call.transact(|tx| {
         call.authorize(tx, Permission::Administer)?;
         let id = GrantId::parse(text).map_err(|_| token_not_found(text))?;

@@ -137,7 +137,7 @@ impl ResolvedRequest {
 fn next_step(evaluation: AuthorizeDecision) -> NextStep {
     match evaluation {
         AuthorizeDecision::RedirectError { url, error } => NextStep::RedirectWithError(url, error),
-        AuthorizeDecision::ErrorPage(fault) => NextStep::ErrorPage(fault.into()),
+        AuthorizeDecision::ErrorPage(failure) => NextStep::ErrorPage(failure.into()),
         // Unreachable: the callers handle all of these except `Grant` themselves, and never receive `Grant`.
         AuthorizeDecision::Login(_)
         | AuthorizeDecision::SecondFactor
@@ -151,7 +151,7 @@ fn next_step(evaluation: AuthorizeDecision) -> NextStep {
 pub(crate) async fn handle_get(services: Services, call: RawParametersCall) -> Response {
     let mut browser_token = None;
     let next = match RequestSource::load(&services, &call, &mut browser_token).await {
-        Ok(RequestSource::Invalid(AuthorizeRequestError::Page(fault))) => return reject(&services, &call, fault),
+        Ok(RequestSource::Invalid(AuthorizeRequestError::Page(failure))) => return reject(&services, &call, failure),
         Ok(source) => authorize_request(&services, &call, &source).await,
         Err(error) => Err(error),
     };
@@ -225,7 +225,7 @@ pub(crate) async fn handle_post(services: Services, call: RawParametersCall) -> 
         return see_other(&format!("{PATH}?{query}"));
     }
     let source = match RequestSource::load(&services, &call, &mut None).await {
-        Ok(RequestSource::Invalid(AuthorizeRequestError::Page(fault))) => return reject(&services, &call, fault),
+        Ok(RequestSource::Invalid(AuthorizeRequestError::Page(failure))) => return reject(&services, &call, failure),
         Ok(source) => source,
         Err(error) => return respond(&services, &call, Err(error)),
     };
@@ -239,7 +239,7 @@ pub(crate) async fn handle_post(services: Services, call: RawParametersCall) -> 
         // redirect URIs.
         match authorize::resolve_redirect_uri(view, &call.page.realm, &resolved.request)? {
             Ok(_) => resolved.forward_to(view, &call.page.realm, PATH),
-            Err(fault) => Ok(NextStep::ErrorPage(fault.into())),
+            Err(failure) => Ok(NextStep::ErrorPage(failure.into())),
         }
     });
     let next = lookup.await.map(|outcome| outcome.value).map_err(InternalError::from);
@@ -267,12 +267,12 @@ fn respond(services: &Services, call: &RawParametersCall, next: Result<NextStep,
                 url::form_urlencoded::Serializer::for_suffix(format!("{path}?{CONTINUE}={text}"), path.len() + 1);
             see_other(&location.extend_pairs(hint).finish())
         }
-        Ok(NextStep::ErrorPage(fault)) => {
-            tracing::info!(reason = fault.name(), "authorization request rejected");
-            if fault == PageErrorKind::UnknownRedirectUri {
+        Ok(NextStep::ErrorPage(failure)) => {
+            tracing::info!(reason = failure.name(), "authorization request rejected");
+            if failure == PageErrorKind::UnknownRedirectUri {
                 log_unregistered_redirect_uri(&call.parameters);
             }
-            render_error(services, call, fault)
+            render_error(services, call, failure)
         }
         Err(InternalError::Random(_)) => render_error(services, call, PageErrorKind::Unavailable),
         Err(InternalError::Store(error)) => {

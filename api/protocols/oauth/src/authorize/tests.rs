@@ -169,8 +169,8 @@ async fn request_passes_login_and_consent_and_returns_to_client() {
     let again = fixture.authorize(&pending, None).await;
     assert_eq!(again.location(), response.location(), "the request stays the one that was made");
     let cookie = fixture.sign_in();
-    let asked = fixture.authorize(&pending, Some(&cookie)).await;
-    assert_eq!(asked.location(), format!("/consent?{pending}"));
+    let requested = fixture.authorize(&pending, Some(&cookie)).await;
+    assert_eq!(requested.location(), format!("/consent?{pending}"));
 
     let code = fixture.consent(&cookie, WEB, WEB_SCOPES, ConsentDuration::UntilRevoked);
     assert!(code.starts_with("https://rp.example/cb?code="));
@@ -181,7 +181,7 @@ async fn request_passes_login_and_consent_and_returns_to_client() {
     assert_eq!(response.redirect_parameter("code").unwrap().len(), 43);
     assert!(before < fixture.revision());
     fixture.advance_time(Duration::from_secs(3601));
-    assert_eq!(fixture.authorize(&pending, None).await.status, 400, "nobody waits longer than an hour");
+    assert_eq!(fixture.authorize(&pending, None).await.status, 400, "a pending request expires after an hour");
 }
 
 /// An anonymous caller causes no writes, however many requests it sends.

@@ -15,7 +15,11 @@ use http::StatusCode;
 use raft_store_core::{Freshness, Tx, TxDecision, View};
 use woad_http::json::parse;
 use woad_http::media_type::MediaType;
-use woad_http::{OptionalAuthCall, RegistrationOutcome, Services};
+use woad_http::path::matches_template;
+use woad_http::{
+    ClientPath, IncomingRequest, OptionalAuthCall, RegistrationOutcome, Rejection, RequirementKind, RouteRequirement,
+    Services,
+};
 use woad_identity::client::registration::{self, ClientMetadata, ManagementRequest, NewCredentials, RegistrationError};
 use woad_identity::client::{ClientSecret, to_object};
 use woad_identity::opaque::OpaqueToken;
@@ -40,13 +44,27 @@ fn generate_credentials(services: &Services) -> Result<NewCredentials, Registrat
     Ok(NewCredentials { secret, token: OpaqueToken::from_random(&services.random()?) })
 }
 
-/// Returns the client ID in the path.
-async fn client_id_from_path(call: &mut OptionalAuthCall) -> Result<ClientId, RegistrationEndpointError> {
-    let path = call.incoming.path_parameters().await?;
-    // A malformed ID gets the same response as the ID of an unknown client.
-    path.first()
-        .and_then(|id| ClientId::parse(id).ok())
-        .ok_or(RegistrationEndpointError::Registration(RegistrationError::InvalidToken))
+/// A request to manage the registered client in the path.
+pub(crate) struct ManagementCall {
+    id: ClientId,
+    call: OptionalAuthCall,
+}
+
+impl RouteRequirement<Services> for ManagementCall {
+    const KIND: RequirementKind = RequirementKind::OptionalAuth;
+
+    fn accepts_template(template: &str) -> bool {
+        matches_template::<ClientPath>(template, &[])
+    }
+
+    async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
+        let mut call = OptionalAuthCall::admit(services, incoming).await?;
+        let path: ClientPath = call.incoming.path().await.map_err(RegistrationEndpointError::from)?;
+        // A malformed ID gets the same response as the ID of an unknown client.
+        let id = ClientId::parse(&path.client)
+            .map_err(|_| RegistrationEndpointError::Registration(RegistrationError::InvalidToken))?;
+        Ok(Self { id, call })
+    }
 }
 
 /// Handles `POST`: registers a client.
@@ -71,8 +89,10 @@ async fn register(services: &Services, call: &mut OptionalAuthCall) -> Result<Re
 }
 
 /// Handles `GET`: returns a client, but never its secret.
-pub(crate) async fn get(services: Services, mut call: OptionalAuthCall) -> Result<Response, RegistrationEndpointError> {
-    let id = client_id_from_path(&mut call).await?;
+pub(crate) async fn get(
+    services: Services,
+    ManagementCall { id, call }: ManagementCall,
+) -> Result<Response, RegistrationEndpointError> {
     let managed = ManagementRequest { id: &id, token: call.secret.as_deref() };
     let query = |view: &View<'_>| match registration::load_authorized(view, &call.realm.key, managed, &call.caller)? {
         Ok(stored) => to_object(&id, &stored.row).map(Ok),
@@ -86,9 +106,8 @@ pub(crate) async fn get(services: Services, mut call: OptionalAuthCall) -> Resul
 /// Handles `PUT`: replaces a client's metadata.
 pub(crate) async fn replace(
     services: Services,
-    mut call: OptionalAuthCall,
+    ManagementCall { id, mut call }: ManagementCall,
 ) -> Result<Response, RegistrationEndpointError> {
-    let id = client_id_from_path(&mut call).await?;
     let (metadata, credentials) = (read_metadata(&mut call).await?, generate_credentials(&services)?);
     let managed = ManagementRequest { id: &id, token: call.secret.as_deref() };
     let run = |tx: &mut Tx<'_>| match realm::get(tx, &call.realm.key)? {
@@ -102,9 +121,8 @@ pub(crate) async fn replace(
 /// Handles `DELETE`: deletes a client. Once this has responded, its tokens are invalid on every node.
 pub(crate) async fn delete(
     services: Services,
-    mut call: OptionalAuthCall,
+    ManagementCall { id, call }: ManagementCall,
 ) -> Result<StatusCode, RegistrationEndpointError> {
-    let id = client_id_from_path(&mut call).await?;
     let managed = ManagementRequest { id: &id, token: call.secret.as_deref() };
     let run = |tx: &mut Tx<'_>| registration::remove(tx, &call.realm.key, managed, &call.caller);
     services.store.transact(&call.incoming.context.store_request(), run).await?.value?;
@@ -115,9 +133,8 @@ pub(crate) async fn delete(
 /// client.
 pub(crate) async fn redeem(
     services: Services,
-    mut call: OptionalAuthCall,
+    ManagementCall { id, mut call }: ManagementCall,
 ) -> Result<Response, RegistrationEndpointError> {
-    let id = client_id_from_path(&mut call).await?;
     let body = call.incoming.read_bytes(MediaType::Token, MAX_TOKEN_BYTES).await?;
     let token = std::str::from_utf8(&body).unwrap_or_default().trim().trim_matches('"');
     services.check_throttle(&call.incoming.context, id.as_str(), token)?;

@@ -257,8 +257,8 @@ async fn userinfo_is_signed_for_clients_that_request_it() {
         let client = fixture.register_ok(&metadata).await;
         assert_eq!(client["userinfo_signed_response_alg"], registered);
         let tokens = fixture.sign_in_at(&client, "https://app.example/cb", "openid").await.json();
-        let told = fixture.userinfo(tokens["access_token"].as_str().unwrap()).await;
-        assert_eq!((told.status, told.header("content-type")), (200, kind), "{}", told.text);
+        let response = fixture.userinfo(tokens["access_token"].as_str().unwrap()).await;
+        assert_eq!((response.status, response.header("content-type")), (200, kind), "{}", response.text);
     }
 }
 
@@ -364,7 +364,7 @@ async fn registration_token_holder_can_become_owner() {
 #[tokio::test]
 async fn discovery_lists_registration_endpoint_unless_registration_is_closed() {
     for (registrants, is_listed) in [
-        (ClientRegistrationPolicy::Nobody, false),
+        (ClientRegistrationPolicy::Disabled, false),
         (ClientRegistrationPolicy::Users, true),
         (ClientRegistrationPolicy::Anyone, true),
     ] {
@@ -372,7 +372,7 @@ async fn discovery_lists_registration_endpoint_unless_registration_is_closed() {
         let document = fixture.get("/.well-known/openid-configuration").await.json();
         assert_eq!(document.get("registration_endpoint").is_some(), is_listed, "{registrants:?}");
     }
-    let closed = Fixture::with_registration_open_to(ClientRegistrationPolicy::Nobody);
+    let closed = Fixture::with_registration_open_to(ClientRegistrationPolicy::Disabled);
     let rejected = closed.register(&public_client_metadata(&["https://app.example/cb"])).await;
     assert_eq!(rejected.error(), (403, "access_denied".to_owned()));
 }

@@ -163,7 +163,7 @@ impl TokenError {
                 .unwrap_or_else(|| OAuthError::new(OAuthErrorCode::InvalidGrant, description)),
             Self::RateLimited(error) => error.into(),
             Self::Busy(error) => UnavailableError::from(error).into(),
-            Self::IdentitySource(UserRefreshError::Connector(fault)) => UnavailableError::from(fault).into(),
+            Self::IdentitySource(UserRefreshError::Connector(failure)) => UnavailableError::from(failure).into(),
             Self::PollingTooFast => OAuthError::new(OAuthErrorCode::SlowDown, description),
             Self::PollResultUnknown => OAuthError::new(OAuthErrorCode::AuthorizationPending, description),
             Self::IdToken(IdTokenError::NotPermitted | IdTokenError::Sign(_)) | Self::NoKey(_) | Self::Sign(_) => {

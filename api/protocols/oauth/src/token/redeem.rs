@@ -86,7 +86,7 @@ pub(super) fn evaluate<T, E: Into<TokenError>>(
     Ok(match redeemed {
         TxDecision::Commit(Ok(redeemed)) => match check_issuable(services, call, permit(&redeemed), &signers.access) {
             Ok(()) => TxDecision::Commit(Ok((redeemed, signers))),
-            Err(refused) => TxDecision::NoWrite(Err(refused)),
+            Err(rejection) => TxDecision::NoWrite(Err(rejection)),
         },
         TxDecision::Commit(Err(error)) => TxDecision::Commit(Err(error.into())),
         TxDecision::NoWrite(Ok(redeemed)) => match check_issuable(services, call, permit(&redeemed), &signers.access) {

@@ -2,17 +2,21 @@
 //! has no members. The membership rows may be too many for one transaction, so a job on the leader removes them.
 
 use axum::response::Response;
-use woad_http::Services;
+use woad_http::{Services, WithPath};
 use woad_identity::group;
 use woad_identity::step::TransactionStep;
 
 use super::change::{effective_caller, load_for_update};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
+use crate::path::ResourcePath;
 use crate::response;
 
-pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
-    let id = super::group_id_from_path(&call)?;
+pub(crate) async fn handle(
+    services: Services,
+    WithPath(call, path): WithPath<ScimCall, ResourcePath>,
+) -> Result<Response, ScimApiError> {
+    let id = super::group_id_from_path(&path)?;
     let conditions = call.conditions()?;
     let deleted = call.transact(&services, |tx| {
         load_for_update(tx, &call, id, &conditions)?;

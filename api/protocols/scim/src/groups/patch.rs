@@ -2,7 +2,7 @@
 //! otherwise in request order. This does not affect the result, because neither kind reads what the other changes.
 
 use axum::response::Response;
-use woad_http::Services;
+use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_scim_resources::render::group_fields;
 use woad_scim_resources::schema::GROUPS;
@@ -13,10 +13,14 @@ use super::members::MemberChange;
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
 use crate::patch;
+use crate::path::ResourcePath;
 use crate::resource::{resolve_projection, respond_updated};
 
-pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
-    let id = super::group_id_from_path(&call)?;
+pub(crate) async fn handle(
+    services: Services,
+    WithPath(call, path): WithPath<ScimCall, ResourcePath>,
+) -> Result<Response, ScimApiError> {
+    let id = super::group_id_from_path(&path)?;
     let conditions = call.conditions()?;
     let projection = resolve_projection(&call, &GROUPS)?;
     let operations = call.parse_operations(&services, &GROUPS, Permission::ManageGroup(id)).await?;

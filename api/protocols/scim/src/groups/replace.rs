@@ -3,7 +3,7 @@
 
 use axum::response::Response;
 use serde_json::Value;
-use woad_http::Services;
+use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_scim_resources::schema::GROUPS;
 
@@ -12,10 +12,14 @@ use super::fields::{self, GroupFields};
 use super::members::{self, MemberChange};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
+use crate::path::ResourcePath;
 use crate::resource::{resolve_projection, respond_updated};
 
-pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
-    let id = super::group_id_from_path(&call)?;
+pub(crate) async fn handle(
+    services: Services,
+    WithPath(call, path): WithPath<ScimCall, ResourcePath>,
+) -> Result<Response, ScimApiError> {
+    let id = super::group_id_from_path(&path)?;
     let conditions = call.conditions()?;
     let projection = resolve_projection(&call, &GROUPS)?;
     let resource = call.parse_resource(&services, &GROUPS, Permission::ManageGroup(id)).await?;

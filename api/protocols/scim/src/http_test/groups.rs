@@ -24,9 +24,9 @@ async fn group_is_created_as_subgroup_and_moved() {
     assert_eq!(fixture.get(&format!("/Groups/{top}")).await.json()["members"], json!([member_reference(&user)]));
     let path = format!("/Groups/{}", sub.id());
     let named = "attributes=urn:indigo-dc:scim:schemas:IndigoGroup:fullName,members.display";
-    let shown = fixture.get(&format!("{path}?{named}")).await.json();
-    assert_eq!(shown[INDIGO_GROUP]["fullName"], "top/sub");
-    assert_eq!(shown["members"], json!([{ "display": "alice" }]));
+    let fetched = fixture.get(&format!("{path}?{named}")).await.json();
+    assert_eq!(fetched[INDIGO_GROUP]["fullName"], "top/sub");
+    assert_eq!(fetched["members"], json!([{ "display": "alice" }]));
 
     let other = fixture.create_group("other", json!({})).await.id();
     let index = "urn:indigo-dc:scim:schemas:IndigoGroup:parentGroup";
@@ -73,8 +73,8 @@ async fn members_are_added_and_removed() {
     ] {
         let response = fixture.patch(&path, operation.clone()).await;
         let members: Vec<Value> = expected.iter().map(|id| member_reference(id)).collect();
-        let shown = response.json()["members"].as_array().cloned().unwrap_or_default();
-        assert_eq!((response.status, shown), (200, members), "{operation}: {}", response.text);
+        let fetched = response.json()["members"].as_array().cloned().unwrap_or_default();
+        assert_eq!((response.status, fetched), (200, members), "{operation}: {}", response.text);
     }
     let unknown = "00000000-0000-4000-8000-000000000000";
     for (operation, kind) in [

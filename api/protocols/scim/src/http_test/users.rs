@@ -171,8 +171,9 @@ async fn no_update_is_lost() {
     }
     let head = fixture.call_with_headers("HEAD", &path, &[], &Value::Null).await;
     assert_eq!((head.status, head.text.as_str(), head.header("etag")), (200, "", now.as_str()));
-    let (nobody, body) = ("/Users/00000000-0000-4000-8000-000000000000", json!({ "schemas": [USER], "userName": "x" }));
-    assert_eq!(fixture.call_with_headers("PUT", nobody, &[("if-match", "*")], &body).await.status, 404);
+    let (unknown, body) =
+        ("/Users/00000000-0000-4000-8000-000000000000", json!({ "schemas": [USER], "userName": "x" }));
+    assert_eq!(fixture.call_with_headers("PUT", unknown, &[("if-match", "*")], &body).await.status, 404);
 }
 
 #[tokio::test]
@@ -221,7 +222,7 @@ async fn unverified_email_stays_unverified() {
     let created = fixture.create_user("alice", json!({ "emails": [{ "value": "a@x.example" }] })).await;
     let (id, path) = (woad_identity::UserId::parse(&created.id()).unwrap(), format!("/Users/{}", created.id()));
     let verified = |fixture: &Fixture| -> Vec<bool> {
-        let found = fixture.read_as_system(|seen| seen.user(id)).unwrap();
+        let found = fixture.read_as_system(|item| item.user(id)).unwrap();
         found.row.emails.iter().map(|email| email.verified).collect()
     };
     assert_eq!(verified(&fixture), [true]);

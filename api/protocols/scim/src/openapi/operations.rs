@@ -64,7 +64,7 @@ impl OperationBuilder {
         let schema = |name: &str| json!({ "$ref": format!("#/components/schemas/{name}") });
         let mut responses = Map::new();
         for (status, name, headers) in self.responses {
-            let mut response = json!({ "description": "Done" });
+            let mut response = json!({ "description": "Success" });
             if let (Some(name), Some(fields)) = (name, response.as_object_mut()) {
                 let media = if name == "OpenApi" { "application/json" } else { MEDIA_TYPE };
                 let body = if name == "OpenApi" { json!({ "type": "object" }) } else { schema(name) };
@@ -122,10 +122,10 @@ pub(super) fn paths() -> Value {
         "/scim/v2/openapi.json": { "get": document("getOpenApi", "Get this OpenAPI document", "OpenApi") },
         "/scim/v2/.search": { "post": search("search", "Search users and groups", "ResourceList") },
         "/scim/v2/Users": collection_operations("User", "UserInput", "UserList"),
-        "/scim/v2/Users/.search": { "post": search("searchUsers", "People", "UserList") },
+        "/scim/v2/Users/.search": { "post": search("searchUsers", "Search users", "UserList") },
         "/scim/v2/Users/{id}": resource_operations("User", "UserInput", &["id"]),
         "/scim/v2/Groups": collection_operations("Group", "GroupInput", "GroupList"),
-        "/scim/v2/Groups/.search": { "post": search("searchGroups", "Groups", "GroupList") },
+        "/scim/v2/Groups/.search": { "post": search("searchGroups", "Search groups", "GroupList") },
         "/scim/v2/Groups/{id}": resource_operations("Group", "GroupInput", &["id"]),
         "/scim/v2/Me": resource_operations("Me", "UserInput", &[]),
     })

@@ -258,15 +258,15 @@ fn is_duplicate(attribute: &Attribute, new: &Value, old: &Value) -> bool {
 
 /// Returns whether two values agree in a sub-attribute, compared as the schema specifies. An unset boolean counts as
 /// false.
-fn has_same_sub_attribute(attribute: &Attribute, name: &str, one: &Value, other: &Value) -> bool {
-    match (one.get(name), other.get(name)) {
-        (Some(Value::String(one)), Some(Value::String(other))) => {
-            one == other
+fn has_same_sub_attribute(attribute: &Attribute, name: &str, item: &Value, other: &Value) -> bool {
+    match (item.get(name), other.get(name)) {
+        (Some(Value::String(item)), Some(Value::String(other))) => {
+            item == other
                 || attribute.sub_attribute(name).is_some_and(|sub| !sub.case_exact)
-                    && fold_case(one) == fold_case(other)
+                    && fold_case(item) == fold_case(other)
         }
         (Some(Value::Bool(false)), None) => true,
-        (one, other) => one == other,
+        (item, other) => item == other,
     }
 }
 

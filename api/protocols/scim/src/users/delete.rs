@@ -3,7 +3,7 @@
 //! does.
 
 use axum::response::Response;
-use woad_http::Services;
+use woad_http::{Services, WithPath};
 use woad_identity::step::TransactionStep;
 use woad_identity::user;
 use woad_scim_resources::purge;
@@ -12,10 +12,14 @@ use super::UserAccess;
 use super::update::{effective_caller, load_for_update};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
+use crate::path::ResourcePath;
 use crate::response;
 
-pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
-    let access = super::access_from_path(&call)?;
+pub(crate) async fn handle(
+    services: Services,
+    WithPath(call, path): WithPath<ScimCall, ResourcePath>,
+) -> Result<Response, ScimApiError> {
+    let access = super::access_from_path(&path)?;
     delete(&services, &call, access).await
 }
 

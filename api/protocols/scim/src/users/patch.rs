@@ -2,7 +2,7 @@
 
 use axum::response::Response;
 use serde_json::Value;
-use woad_http::Services;
+use woad_http::{Services, WithPath};
 use woad_scim_resources::render::user_fields;
 use woad_scim_resources::schema::USERS;
 
@@ -12,10 +12,14 @@ use super::{UserAccess, fields};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
 use crate::patch::{self, PatchError, PatchOpKind, PatchOperation};
+use crate::path::ResourcePath;
 use crate::resource::{resolve_projection, respond_updated};
 
-pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
-    let access = super::access_from_path(&call)?;
+pub(crate) async fn handle(
+    services: Services,
+    WithPath(call, path): WithPath<ScimCall, ResourcePath>,
+) -> Result<Response, ScimApiError> {
+    let access = super::access_from_path(&path)?;
     patch(&services, &call, access).await
 }
 

@@ -2,7 +2,7 @@
 //! omits them must neither reactivate a suspended user nor lock a user out.
 
 use axum::response::Response;
-use woad_http::Services;
+use woad_http::{Services, WithPath};
 use woad_scim_resources::schema::USERS;
 
 use super::password::PasswordChange;
@@ -10,10 +10,14 @@ use super::update::{load_for_update, write_user};
 use super::{UserAccess, fields};
 use crate::call::ScimCall;
 use crate::error::ScimApiError;
+use crate::path::ResourcePath;
 use crate::resource::{resolve_projection, respond_updated};
 
-pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
-    let access = super::access_from_path(&call)?;
+pub(crate) async fn handle(
+    services: Services,
+    WithPath(call, path): WithPath<ScimCall, ResourcePath>,
+) -> Result<Response, ScimApiError> {
+    let access = super::access_from_path(&path)?;
     replace(&services, &call, access).await
 }
 

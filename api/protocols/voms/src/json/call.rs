@@ -2,7 +2,9 @@
 
 use http::StatusCode;
 use raft_store_core::{AbortError, Freshness, StoredRecord, View};
+use serde::Deserialize;
 use woad_http::form::parse_pairs;
+use woad_http::path::matches_template;
 use woad_http::{
     BearerCall, ErrorFormat, Form, IncomingRequest, Problem, Rejection, RequestContext, RequirementKind,
     RouteRequirement, Services, TokenLocation,
@@ -12,6 +14,12 @@ use woad_identity::voms::{self, Vos};
 use woad_identity::{Caller, RealmId, VoName};
 
 use super::error::JsonApiError;
+
+/// The path parameter that specifies a VO.
+#[derive(Deserialize)]
+struct VoPath {
+    vo: String,
+}
 
 /// A request about a VO, and its caller.
 pub(super) struct VoCall {
@@ -30,12 +38,11 @@ impl VoCall {
         let call = BearerCall::authenticate(services, incoming, TokenLocation::Header, ErrorFormat::Problem).await?;
         let caller = call.caller();
         let BearerCall { mut incoming, realm, .. } = call;
-        let parameters = incoming.path_parameters().await.map_err(JsonApiError::Rejected)?;
+        let VoPath { vo } = incoming.path().await.map_err(JsonApiError::Rejected)?;
         let query = incoming.query().map_err(JsonApiError::from)?;
         let sent =
             parse_pairs(incoming.parts.uri.query().unwrap_or_default().as_bytes()).map_err(JsonApiError::from)?;
         let parameter_names = sent.into_iter().map(|(name, _)| name).collect();
-        let vo = parameters.into_iter().next().unwrap_or_default();
         Ok(Self { caller, realm: realm.key, vo, query, parameter_names, context: incoming.context })
     }
 
@@ -80,6 +87,10 @@ pub(super) fn not_found(detail: impl Into<String>, kind: &'static str) -> Proble
 
 impl RouteRequirement<Services> for VoCall {
     const KIND: RequirementKind = RequirementKind::AccessToken;
+
+    fn accepts_template(template: &str) -> bool {
+        matches_template::<VoPath>(template, &[])
+    }
 
     async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
         Self::from_incoming(incoming, services).await

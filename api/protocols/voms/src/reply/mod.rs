@@ -17,14 +17,14 @@ const XML_PROLOG: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
 #[must_use]
 pub fn render_certificate(dialect: Dialect, vo: &str, der: &[u8], warnings: &[VomsWarning]) -> Vec<u8> {
     let Dialect::Xml { base64: alphabet, warnings: with_warnings } = dialect else {
-        let warning = |one: &VomsWarning| format!("<warning>WARNING: {} : {one}</warning>", escape_xml(vo));
+        let warning = |item: &VomsWarning| format!("<warning>WARNING: {} : {item}</warning>", escape_xml(vo));
         let warnings: String = warnings.iter().map(warning).collect();
         return render_http(
             "200 OK",
             &format!("{XML_PROLOG}<voms><ac>{}</ac>{warnings}</voms>", encode_base64(der, Base64Alphabet::Standard)),
         );
     };
-    let item = |one: &VomsWarning| render_item(one.number(), &format!("{vo}: {one}"));
+    let item = |item: &VomsWarning| render_item(item.number(), &format!("{vo}: {item}"));
     let items: String = warnings.iter().filter(|_| with_warnings).map(item).collect();
     let error = if items.is_empty() { items } else { format!("<error>{items}</error>") };
     format!("{LEGACY_PROLOG}{error}<ac>{}</ac></vomsans>", encode_base64(der, alphabet)).into_bytes()
@@ -39,8 +39,8 @@ pub fn render_fqan_list(alphabet: Base64Alphabet, fqans: &[String]) -> Vec<u8> {
 
 /// Renders an error in the client's dialect.
 #[must_use]
-pub fn render_error(dialect: Dialect, fault: &VomsError) -> Vec<u8> {
-    let (reason, message) = (fault.reason, &fault.message);
+pub fn render_error(dialect: Dialect, failure: &VomsError) -> Vec<u8> {
+    let (reason, message) = (failure.reason, &failure.message);
     let legacy = |alphabet| {
         // Legacy clients read the error only if there is a placeholder instead of the certificate.
         let (item, placeholder) = (render_item(reason.number(), message), encode_base64(b"A", alphabet));
@@ -54,7 +54,7 @@ pub fn render_error(dialect: Dialect, fault: &VomsError) -> Vec<u8> {
             let error = format!("<error><code>{code}</code><message>{message}</message></error>");
             render_http(reason.status(), &format!("{XML_PROLOG}<voms>{error}</voms>"))
         }
-        Dialect::Soap => crate::members::render_soap_fault(fault),
+        Dialect::Soap => crate::members::render_soap_fault(failure),
     }
 }
 

@@ -60,7 +60,7 @@ impl GroupGraph {
                 let index = graph.groups.len();
                 graph
                     .memberships
-                    .extend(listed.chain(group.first(SID).map(|sid| hash_key(SID, sid))).map(|it| (it, index)));
+                    .extend(listed.chain(group.first(SID).map(|sid| hash_key(SID, sid))).map(|value| (value, index)));
                 graph.groups.push((group.first(name).map(str::to_owned), dn_key(&group.dn)));
             }
         }

@@ -183,9 +183,8 @@ pub(crate) async fn look_up_user(
     now_ms: u64,
 ) -> Result<LookupOutcome, ConnectorError> {
     let connector = Arc::clone(connector);
-    let work =
-        run_isolated(
-            async move { look_up_inner(&connector, &key, password.as_ref().map(|it| it.as_str()), now_ms).await },
-        );
+    let work = run_isolated(async move {
+        look_up_inner(&connector, &key, password.as_ref().map(|value| value.as_str()), now_ms).await
+    });
     timeout(LOOKUP_TIMEOUT, work).await.unwrap_or(Err(ConnectorError::Timeout))
 }

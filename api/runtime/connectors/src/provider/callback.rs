@@ -64,11 +64,11 @@ pub(crate) async fn process_identity(
     };
     let mut user = match connector.mapping.map_user(&attributes) {
         Ok(user) => user,
-        Err(why) => {
-            if matches!(why, MappingError::GroupOverage(_)) {
+        Err(error) => {
+            if matches!(error, MappingError::GroupOverage(_)) {
                 record_missing_groups(true).await?;
             }
-            return Err(why.into());
+            return Err(error.into());
         }
     };
     let read = |view: &View<'_>| provider::decide_login(view, realm, source, (&user, account));
@@ -83,10 +83,10 @@ pub(crate) async fn process_identity(
         if !connector.enrich_from_endpoint(&mut user).await? {
             return Err(UpstreamLoginError::NotListed);
         }
-        if let AccountChange::LeftOut(why) =
+        if let AccountChange::LeftOut(error) =
             source_context.upsert_user(source, (&user, Some(account)), true, read_ms).await?.outcome
         {
-            tracing::info!(realm = %source.realm, manager = %source.id, reason = %why, "no account was created at a first sign-in");
+            tracing::info!(realm = %source.realm, manager = %source.id, reason = %error, "no account was created at a first sign-in");
             decision = LoginDecision::NoAccount;
         } else if connector.mapping.is_groups_claim_missing(&attributes) {
             record_missing_groups(false).await?;

@@ -59,6 +59,6 @@ impl ClientCertificates {
     #[must_use]
     pub fn login_host(&self, realm: &Realm, host: &HostName) -> Option<HostName> {
         let candidate = self.port.map_or_else(|| host.clone(), |port| host.with_port(port));
-        realm.hosts.iter().any(|known| known == candidate.as_str()).then_some(candidate)
+        realm.hosts.iter().any(|host| host == candidate.as_str()).then_some(candidate)
     }
 }

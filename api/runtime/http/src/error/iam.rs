@@ -72,9 +72,9 @@ impl IamError {
                 }
                 response
             }
-            Self::Rejected(refused) => {
-                let mut response = build(refused.status(), &refused.to_string());
-                refused.add_headers(&mut response);
+            Self::Rejected(rejection) => {
+                let mut response = build(rejection.status(), &rejection.to_string());
+                rejection.add_headers(&mut response);
                 response
             }
         }

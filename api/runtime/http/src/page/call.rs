@@ -15,6 +15,7 @@ use crate::host::{self, RealmLookupError};
 use crate::incoming::{BodyError, IncomingRequest, Rejection};
 use crate::limits::MAX_FORM_BYTES;
 use crate::media_type::MediaType;
+use crate::path::NoPath;
 use crate::route::{RequirementKind, RouteRequirement};
 use crate::services::Services;
 use crate::session_cookie;
@@ -28,8 +29,6 @@ pub struct PageCall {
     pub realm: StoredRecord<Realms>,
     /// The method, URI and headers.
     pub parts: http::request::Parts,
-    /// The decoded path parameters, in order.
-    pub path: Vec<String>,
     /// The query parameters.
     pub query: Form,
     /// The posted form. It is empty for methods other than `POST`.
@@ -43,7 +42,7 @@ pub struct PageCall {
 
 impl PageCall {
     async fn from_incoming(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
-        let (realm, path) = resolve_realm_and_path(services, &mut incoming).await?;
+        let realm = resolve_realm_and_check_path(services, &mut incoming).await?;
         let reject_with =
             |kind, incoming: &IncomingRequest| reject(services.pages.as_ref(), kind, incoming, Some(&realm));
         let Ok(query) = incoming.query() else { return Err(reject_with(PageErrorKind::BadRequest, &incoming)) };
@@ -52,13 +51,13 @@ impl PageCall {
         } else {
             Form::default()
         };
-        Ok(Self::new(incoming, realm, path, query, form))
+        Ok(Self::new(incoming, realm, query, form))
     }
 
-    fn new(incoming: IncomingRequest, realm: StoredRecord<Realms>, path: Vec<String>, query: Form, form: Form) -> Self {
+    fn new(incoming: IncomingRequest, realm: StoredRecord<Realms>, query: Form, form: Form) -> Self {
         let IncomingRequest { context, parts, .. } = incoming;
         let presented_session = session_cookie::read_token_hash(&parts.headers);
-        Self { context, realm, parts, path, query, form, session: None, presented_session }
+        Self { context, realm, parts, query, form, session: None, presented_session }
     }
 
     async fn confirm_session(self, services: &Services) -> Result<Self, Rejection> {
@@ -166,13 +165,13 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for UploadCall {
 
     async fn admit(state: &S, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
         let services = state.as_ref();
-        let (realm, path) = resolve_realm_and_path(services, &mut incoming).await?;
+        let realm = resolve_realm_and_check_path(services, &mut incoming).await?;
         let reject_with =
             |kind, incoming: &IncomingRequest| reject(services.pages.as_ref(), kind, incoming, Some(&realm));
         let Ok(query) = incoming.query() else { return Err(reject_with(PageErrorKind::BadRequest, &incoming)) };
         let (form, files) =
             incoming.read_upload().await.map_err(|error| reject_with(to_error_kind(&error), &incoming))?;
-        Ok(Self { page: PageCall::new(incoming, realm, path, query, form).confirm_session(services).await?, files })
+        Ok(Self { page: PageCall::new(incoming, realm, query, form).confirm_session(services).await?, files })
     }
 }
 
@@ -214,7 +213,7 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for RawParametersCall {
 
     async fn admit(state: &S, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
         let services = state.as_ref();
-        let (realm, path) = resolve_realm_and_path(services, &mut incoming).await?;
+        let realm = resolve_realm_and_check_path(services, &mut incoming).await?;
         let reject_with = |error: &BodyError, incoming: &IncomingRequest| {
             reject(services.pages.as_ref(), to_error_kind(error), incoming, Some(&realm))
         };
@@ -227,24 +226,23 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for RawParametersCall {
             };
             parameters.extend(posted.map_err(|error| reject_with(&error, &incoming))?);
         }
-        let page =
-            PageCall::new(incoming, realm, path, Form::default(), Form::default()).confirm_session(services).await?;
+        let page = PageCall::new(incoming, realm, Form::default(), Form::default()).confirm_session(services).await?;
         Ok(Self { page, parameters })
     }
 }
 
-/// Returns the realm and the path parameters of a page request.
-async fn resolve_realm_and_path(
+/// Returns the realm of a page request, and rejects invalid path parameters.
+async fn resolve_realm_and_check_path(
     services: &Services,
     incoming: &mut IncomingRequest,
-) -> Result<(StoredRecord<Realms>, Vec<String>), Rejection> {
+) -> Result<StoredRecord<Realms>, Rejection> {
     let pages = services.pages.as_ref();
     let realm = match host::resolve_realm(services, &incoming.context, &incoming.parts).await {
         Ok(realm) => realm,
         Err(error) => return Err(reject_unknown_realm(pages, incoming, error)),
     };
-    match incoming.path_parameters().await {
-        Ok(path) => Ok((realm, path)),
+    match incoming.path().await {
+        Ok(NoPath {}) => Ok(realm),
         Err(rejection) => Err(reject(pages, PageErrorKind::Rejected(rejection), incoming, Some(&realm))),
     }
 }

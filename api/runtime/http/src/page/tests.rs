@@ -8,13 +8,18 @@ use woad_identity::session;
 
 use super::{CsrfCheckedCall, PageCall, PageErrorKind, PlainTextRenderer, RawParametersCall, render_error_page};
 use crate::context::{Peer, RequestContext};
-use crate::cookie;
 use crate::error::{ErrorFormat, HttpRequestError};
 use crate::route::{RequirementKind, Route, Routes};
 use crate::services::Services;
 use crate::testing::{ANNA, FORM_CONTENT_TYPE, Fixture, HOST_NAME, TestResponse, call, vo};
+use crate::{WithPath, cookie};
 
-async fn show(services: Services, call: PageCall) -> String {
+#[derive(serde::Deserialize)]
+struct NamePath {
+    name: String,
+}
+
+async fn show(services: Services, WithPath(call, path): WithPath<PageCall, NamePath>) -> String {
     let user_name = match call.session {
         Some(hash) => {
             let request = call.context.store_request();
@@ -25,7 +30,7 @@ async fn show(services: Services, call: PageCall) -> String {
         None => "nobody".to_owned(),
     };
     let parameter = |form: &crate::Form| form.get("x").unwrap_or_default().to_owned();
-    format!("{user_name}|{}|{}|{}", call.path.join("/"), parameter(&call.query), parameter(&call.form))
+    format!("{user_name}|{}|{}|{}", path.name, parameter(&call.query), parameter(&call.form))
 }
 
 async fn submit(_: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> String {

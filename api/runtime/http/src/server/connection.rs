@@ -20,7 +20,7 @@ use super::close_log::{CloseLog, CloseReason};
 use super::frame_limiter::FrameLimiter;
 use super::socket::AcceptedStream;
 use super::stall_timeout::{MinThroughput, StallTimeoutStream};
-use super::{RequestOrigin, TlsProvider, serve_request as answer_request};
+use super::{RequestOrigin, TlsProvider, serve_request};
 use crate::certificates::ClientCertChain;
 use crate::context::Peer;
 use crate::forwarded::TrustedProxies;
@@ -117,7 +117,7 @@ impl Connection {
         let origin = RequestOrigin { peer, client_ip };
         let request_slot = Arc::clone(&slot);
         let service = service_fn(move |request| {
-            answer_request(
+            serve_request(
                 router.clone(),
                 origin,
                 chain.clone(),

@@ -134,10 +134,10 @@ async fn malformed_and_oversized_requests_get_their_status_and_lose_the_connecti
     for (request, expected) in table {
         let start = Instant::now();
         let response = exchange(server.address, request.as_bytes()).await;
-        let shown: String = request.chars().take(200).collect();
-        assert_eq!(parse_status(&response), expected, "{shown:?}: {response}");
-        assert!(!response.contains("100 Continue"), "{shown:?}");
-        assert!(start.elapsed() < Duration::from_millis(900), "left open: {shown:?}");
+        let excerpt: String = request.chars().take(200).collect();
+        assert_eq!(parse_status(&response), expected, "{excerpt:?}: {response}");
+        assert!(!response.contains("100 Continue"), "{excerpt:?}");
+        assert!(start.elapsed() < Duration::from_millis(900), "left open: {excerpt:?}");
     }
 }
 
@@ -227,7 +227,7 @@ async fn request_on_new_connection_is_served_during_shutdown() {
     let mut queued = TcpStream::connect(server.address).await.unwrap();
     server.stop.send(()).unwrap();
     tokio::time::sleep(Duration::from_millis(70)).await;
-    assert!(TcpStream::connect(server.address).await.is_err(), "nobody new comes in");
+    assert!(TcpStream::connect(server.address).await.is_err(), "new connections are not accepted");
     queued.write_all(b"GET /hello HTTP/1.1\r\nhost: a\r\n\r\n").await.unwrap();
     let mut response = String::new();
     queued.read_to_string(&mut response).await.unwrap();

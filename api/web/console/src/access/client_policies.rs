@@ -18,8 +18,8 @@ use woad_ui::{time_format, urls};
 
 use super::list::{AccessTab, tabs};
 use crate::panel::{
-    self, ActionButton, Panel, PanelForm, Part, TableCell, build_table, checkbox_input, field_value, optional_input,
-    required_input,
+    self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, checkbox_input, field_value,
+    optional_input, required_input,
 };
 
 const PATH: &str = "/access/policies";
@@ -57,9 +57,9 @@ async fn render_list(visitor: &AuthenticatedRequest, errors: FormErrors) -> Resu
                 });
                 build_table(lang, &["column-client-id", "app-policies-version"], rows)
             }
-            Err(error) => vec![Part::Warning(panel::error_message(lang, &error))],
+            Err(error) => vec![PanelPart::Warning(panel::error_message(lang, &error))],
         };
-    parts.push(Part::Form(PanelForm::get(
+    parts.push(PanelPart::Form(PanelForm::get(
         lang,
         vec![required_input(lang, "application", ["panel-application", ""], visitor.query_param("application"))],
         "panel-show",
@@ -71,7 +71,7 @@ async fn render_list(visitor: &AuthenticatedRequest, errors: FormErrors) -> Resu
         notes,
         action: PATH.to_owned(),
         parts,
-        faults: errors,
+        errors,
         ..Panel::default()
     }
     .render(visitor, MenuSection::Access)
@@ -97,7 +97,7 @@ async fn render(
     let (can_manage, mut parts) =
         (visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?, Vec::new());
     if let Some(trial_result) = trial_result {
-        parts.extend([Part::Heading(lang.text("app-policies-tried"))].into_iter().chain(panel::render_table(
+        parts.extend([PanelPart::Heading(lang.text("app-policies-tried"))].into_iter().chain(panel::render_table(
             lang,
             &trial_result,
             &[],
@@ -112,15 +112,18 @@ async fn render(
         });
         let all =
             texts.into_iter().chain([checkbox_input(lang, "dry-run", ["app-policies-dry-run", ""], false)]).collect();
-        parts.push(Part::Form(
+        parts.push(PanelPart::Form(
             PanelForm::post(visitor, "save", all, "panel-save").with_hidden("name", id).with_hidden("version", base),
         ));
     } else if is_editable(&stored) {
         parts.extend(
-            stored.files.iter().flat_map(|(name, text)| [Part::Heading(name.clone()), Part::Code(text.clone())]),
+            stored
+                .files
+                .iter()
+                .flat_map(|(name, text)| [PanelPart::Heading(name.clone()), PanelPart::Code(text.clone())]),
         );
     } else {
-        parts.push(Part::Text(lang.text("app-policies-large")));
+        parts.push(PanelPart::Text(lang.text("app-policies-large")));
     }
     let row = |version: &PolicyVersionView| {
         let (number, now) = (version.version.to_string(), stored.version.to_string());
@@ -130,20 +133,20 @@ async fn render(
             TableCell::buttons((can_manage && version.version != stored.version).then_some(back).into_iter().collect());
         vec![
             number.into(),
-            time_format::format_date_time(lang, version.saved_ms).words.into(),
+            time_format::format_date_time(lang, version.saved_ms).text.into(),
             version.policies.to_string().into(),
             version.tests.to_string().into(),
             buttons,
         ]
     };
     let headers = ["app-policies-version", "column-created", "app-policies-title", "app-policies-tests", "column-step"];
-    parts.extend([Part::Heading(lang.text("app-policies-versions"))].into_iter().chain(build_table(
+    parts.extend([PanelPart::Heading(lang.text("app-policies-versions"))].into_iter().chain(build_table(
         lang,
         &headers,
         versions.iter().map(row),
     )));
     let back = Some((PATH, lang.text("app-policies-title")));
-    Panel { title: id.to_owned(), back, action: PATH.to_owned(), parts, faults: errors, ..Panel::default() }
+    Panel { title: id.to_owned(), back, action: PATH.to_owned(), parts, errors, ..Panel::default() }
         .render(visitor, MenuSection::Access)
         .await
 }

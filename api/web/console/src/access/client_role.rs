@@ -1,6 +1,7 @@
 //! `/access/role?name=…`: a client role's holders and definition.
 
 use axum::response::Response;
+use raft_store_core::DAY_MS;
 use serde_json::Value;
 use woad_authorization::resolve_holder;
 use woad_authorization::role::{self, GrantOutcome};
@@ -19,12 +20,11 @@ use woad_ui::urls;
 
 use super::client_roles::{LIST_PATH, build_inputs, href, parse_fields};
 use crate::panel::{
-    self, ActionButton, Panel, PanelForm, Part, TableCell, cell_text, field_value, optional_input, optional_value,
+    self, ActionButton, Panel, PanelForm, PanelPart, TableCell, cell_text, field_value, optional_input, optional_value,
 };
 use crate::referrers::DeletionNotice;
 
 const PATH: &str = "/access/role";
-const DAY_MS: u64 = 86_400_000;
 
 async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) -> Result<Response, PageError> {
     let lang = visitor.lang();
@@ -42,7 +42,7 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
         holders.map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?,
         visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?,
     );
-    let mut parts = vec![Part::Heading(lang.text("app-roles-given"))];
+    let mut parts = vec![PanelPart::Heading(lang.text("app-roles-given"))];
     {
         let revoke_button = |row: &[Value]| {
             let [kind, id, grantee] = ["holder", "id", "name"].map(|column| cell_text(&holders, row, column));
@@ -54,7 +54,7 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
         };
         parts.extend(panel::render_table(lang, &holders, &["role"], can_manage.then_some(&revoke_button)));
     }
-    parts.push(Part::Links(vec![(urls::build("/reports/access", &[("role", name)]), lang.text("app-roles-who"))]));
+    parts.push(PanelPart::Links(vec![(urls::build("/reports/access", &[("role", name)]), lang.text("app-roles-who"))]));
     if can_manage {
         let grantee = vec![
             optional_input(lang, "user", ["panel-user", "app-roles-whom-hint"], ""),
@@ -63,21 +63,21 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
             optional_input(lang, "ends", ["panel-last-day", ""], ""),
         ];
         parts.extend([
-            Part::Heading(lang.text("app-roles-give")),
-            Part::Form(PanelForm::post(visitor, "grant", grantee, "app-roles-give").with_hidden("name", name)),
-            Part::Heading(lang.text("panel-settings")),
-            Part::Form(
+            PanelPart::Heading(lang.text("app-roles-give")),
+            PanelPart::Form(PanelForm::post(visitor, "grant", grantee, "app-roles-give").with_hidden("name", name)),
+            PanelPart::Heading(lang.text("panel-settings")),
+            PanelPart::Form(
                 PanelForm::post(visitor, "define", build_inputs(lang, &role_view.fields), "panel-save")
                     .with_hidden("name", name),
             ),
-            Part::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", name)]),
+            PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", name)]),
         ]);
     }
     let (back, notes) = (
         Some((LIST_PATH, lang.text("app-roles-title"))),
         [role_view.fields.description].into_iter().filter(|text| !text.is_empty()).collect(),
     );
-    Panel { title: role_view.role, back, notes, action: PATH.to_owned(), parts, faults: errors, ..Panel::default() }
+    Panel { title: role_view.role, back, notes, action: PATH.to_owned(), parts, errors, ..Panel::default() }
         .render(visitor, MenuSection::Access)
         .await
 }
@@ -139,8 +139,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         "delete" => {
             let targets = Vec::from_iter(role::parse_name(name).ok().map(ReferenceTarget::Role));
             let notice = DeletionNotice::read(&visitor, Permission::ReadRealm, &targets).await?;
-            if let Some(refusal) = notice.refusal {
-                return visitor.redirect_with_outcome(&href(name), FlashMessage::failure(refusal)).await;
+            if let Some(rejection) = notice.error {
+                return visitor.redirect_with_outcome(&href(name), FlashMessage::failure(rejection)).await;
             }
             let effects: Vec<String> =
                 [lang.text("app-roles-delete-words")].into_iter().chain(notice.cascade).collect();

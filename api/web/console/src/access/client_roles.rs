@@ -17,8 +17,8 @@ use woad_ui::{time_format, urls};
 
 use super::list::{AccessTab, tabs};
 use crate::panel::{
-    self, ActionButton, Panel, PanelForm, Part, TableCell, build_table, checkbox_input, field_value, optional_input,
-    required_input,
+    self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, checkbox_input, field_value,
+    optional_input, required_input,
 };
 
 pub(super) const LIST_PATH: &str = "/access/roles";
@@ -59,7 +59,7 @@ fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<Ta
         .into_iter()
         .filter(|_| can_manage)
         .map(button);
-    let ends = item.ends_ms.map(|ms| time_format::format_date_time(lang, ms).words).unwrap_or_default();
+    let ends = item.ends_ms.map(|ms| time_format::format_date_time(lang, ms).text).unwrap_or_default();
     vec![
         item.role.as_str().into(),
         item.user_name.as_str().into(),
@@ -92,7 +92,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
                 roles.iter().map(row),
             ));
             if roles.len() > 10 {
-                parts.push(Part::Form(PanelForm::get(
+                parts.push(PanelPart::Form(PanelForm::get(
                     lang,
                     vec![optional_input(lang, "application", ["panel-application", ""], client_filter)],
                     "panel-show",
@@ -101,7 +101,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
             if !proposals.is_empty() {
                 let headers =
                     ["column-role", "column-user-name", "column-ends", "app-roles-proposed-by", "column-step"];
-                parts.push(Part::Heading(lang.text("app-roles-waiting")));
+                parts.push(PanelPart::Heading(lang.text("app-roles-waiting")));
                 parts.extend(build_table(
                     lang,
                     &headers,
@@ -109,7 +109,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
                 ));
             }
         }
-        Err(error) => parts.push(Part::Warning(panel::error_message(lang, &error))),
+        Err(error) => parts.push(PanelPart::Warning(panel::error_message(lang, &error))),
     }
     if can_manage {
         let name = required_input(
@@ -120,8 +120,8 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         );
         let all = [name].into_iter().chain(build_inputs(lang, &RoleSettings::default())).collect();
         parts.extend([
-            Part::Heading(lang.text("app-roles-new")),
-            Part::Form(PanelForm::post(visitor, "new", all, "panel-save")),
+            PanelPart::Heading(lang.text("app-roles-new")),
+            PanelPart::Form(PanelForm::post(visitor, "new", all, "panel-save")),
         ]);
     }
     let (title, notes) = (lang.text("app-roles-title"), vec![lang.text("app-roles-intro")]);
@@ -131,7 +131,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         notes,
         action: LIST_PATH.to_owned(),
         parts,
-        faults: errors,
+        errors,
         ..Panel::default()
     }
     .render(visitor, MenuSection::Access)

@@ -46,7 +46,7 @@ pub(super) struct DetailView {
 }
 
 #[derive(Template)]
-#[template(path = "access_sheet.html")]
+#[template(path = "access_detail.html")]
 struct AccessDetailPage {
     shell: PageLayout,
     csrf: String,
@@ -54,7 +54,7 @@ struct AccessDetailPage {
     sheet: DetailView,
     heading: Safe<String>,
     notes: Vec<Safe<String>>,
-    faults: FormErrors,
+    errors: FormErrors,
 }
 
 /// Returns the submitted form for redisplay. It is empty if nothing was submitted or another user filled it in.
@@ -84,7 +84,7 @@ pub(super) async fn render(
         heading: Safe(std::mem::take(&mut detail.heading)),
         notes: std::mem::take(&mut detail.notes).into_iter().filter(|note| !note.is_empty()).map(Safe).collect(),
         sheet: detail,
-        faults: errors,
+        errors,
     };
     Ok(page::render_console(status, &template))
 }

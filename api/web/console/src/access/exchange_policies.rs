@@ -121,7 +121,7 @@ fn build_row(
         fields.description.clone(),
     ];
     notes.push(user_text_html(&fields.description));
-    Ok(ListRow { words: description, href: Some(href(id)), notes, forbids: fields.rule == PolicyRule::Deny, cells })
+    Ok(ListRow { text: description, href: Some(href(id)), notes, forbids: fields.rule == PolicyRule::Deny, cells })
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {

@@ -5,7 +5,7 @@ use askama::filters::Safe;
 use axum::response::Response;
 use raft_store_core::View;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Form, Services};
+use woad_http::{Form, Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::exchange::policy::{
     self, ClientSelector, CreateExchangePolicyError, ExchangePolicyFields, ExchangePolicyId,
@@ -32,6 +32,7 @@ use super::scope_policy_form::{
     MATCHING, NOTE, PolicyFormError, RULE, SCOPES, note_input, parse_scopes, rule_input, scope_error_message,
     scope_inputs,
 };
+use crate::path::IdPath;
 
 const NEW_PATH: &str = "/access/exchange/new";
 const LIST_LINK: (&str, &str) = ("/access/exchange", "rules-of-access-back");
@@ -126,11 +127,11 @@ async fn parse_form(
             &choices,
             "rules-of-access-no-application",
         );
-        PolicyFormError { faults: FormErrors::single(field, message), choices }
+        PolicyFormError { errors: FormErrors::single(field, message), choices }
     };
     let (mut to, from) = (to_error(TO, to), to_error(FROM, from));
     if rule.is_none() {
-        to.faults.push(RULE, lang.text("rules-of-access-choose"));
+        to.errors.push(RULE, lang.text("rules-of-access-choose"));
     }
     Ok(Err([to, from]))
 }
@@ -155,9 +156,9 @@ fn to_form_errors(lang: Lang, fields: &ExchangePolicyFields, error: &CreateExcha
         CreateExchangePolicyError::Invalid(InvalidExchangePolicyError::ScopeRulesInDenyPolicy) => {
             (SCOPES, "rules-of-access-exchange-denied")
         }
-        CreateExchangePolicyError::Invalid(InvalidExchangePolicyError::Scope { index: place, error: fault }) => {
+        CreateExchangePolicyError::Invalid(InvalidExchangePolicyError::Scope { index: place, error: failure }) => {
             let scope = fields.scopes.get(*place).map_or("", |rule| rule.scope.as_str());
-            return FormErrors::single(SCOPES, scope_error_message(lang, scope, *fault));
+            return FormErrors::single(SCOPES, scope_error_message(lang, scope, *failure));
         }
     };
     FormErrors::single(field, lang.text(key))
@@ -213,8 +214,8 @@ async fn load_policy(visitor: &AuthenticatedRequest, id: ExchangePolicyId) -> Re
     read.await
 }
 
-fn path_id(visitor: &AuthenticatedRequest) -> Result<ExchangePolicyId, PageError> {
-    visitor.path_param(0).parse().map(ExchangePolicyId).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
+fn path_id(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<ExchangePolicyId, PageError> {
+    path.id.parse().map(ExchangePolicyId).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
 }
 
 async fn redirect_not_found(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
@@ -235,8 +236,8 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     let fields = match parse_form(&visitor).await? {
         Ok(fields) => fields,
         Err([to, from]) => {
-            let mut errors = to.faults;
-            from.faults.iter().for_each(|fault| errors.push(fault.field.clone(), fault.words.clone()));
+            let mut errors = to.errors;
+            from.errors.iter().for_each(|error| errors.push(error.field.clone(), error.text.clone()));
             return render_new(&visitor, errors, [to.choices, from.choices]).await;
         }
     };
@@ -259,9 +260,12 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
         .await
 }
 
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let (id, lang) = (path_id(&visitor)?, visitor.lang());
+    let (id, lang) = (path_id(&visitor, &path)?, visitor.lang());
     let found = load_policy(&visitor, id).await?;
     let detail = |_: &View<'_>, can_edit: bool| {
         Ok(found.as_ref().map(|(sentence, _, fields)| DetailView {
@@ -278,9 +282,12 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 }
 
 /// Deletes a policy after confirmation.
-pub(super) async fn delete(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn delete(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (id, lang) = (path_id(&visitor)?, visitor.lang());
+    let (id, lang) = (path_id(&visitor, &path)?, visitor.lang());
     let Some((sentence, confirmation, fields)) = load_policy(&visitor, id).await? else {
         return redirect_not_found(&visitor).await;
     };
@@ -291,7 +298,7 @@ pub(super) async fn delete(services: Services, call: PageCall) -> Result<Respons
         };
         let prompt = ConfirmationPrompt {
             title: lang.text("rules-of-access-delete-title"),
-            words: vec![Safe(sentence), Safe(escape_text(&lang.text(effect)))],
+            text: vec![Safe(sentence), Safe(escape_text(&lang.text(effect)))],
             submit: lang.text("rules-of-access-delete"),
             action: href(id),
             sure: confirmation,

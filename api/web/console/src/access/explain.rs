@@ -41,20 +41,20 @@ const CLIENT: &str = "application";
 const SCOPES: &str = "scopes";
 
 #[derive(Template)]
-#[template(path = "access_why.html")]
+#[template(path = "access_explain.html")]
 struct ExplainPage {
     shell: PageLayout,
     tabs: Vec<TabLink>,
-    faults: FormErrors,
+    errors: FormErrors,
     inputs: Vec<FormInput>,
-    answer: Option<DecisionView>,
+    decision: Option<DecisionView>,
 }
 
 /// The outcome that the token request would have.
 struct DecisionView {
     heading: Safe<String>,
     /// The reason no token would be issued, regardless of the scopes.
-    refused: Option<String>,
+    denial: Option<String>,
     /// One sentence per scope.
     lines: Vec<Safe<String>>,
 }
@@ -62,7 +62,7 @@ struct DecisionView {
 /// The token request to explain.
 struct ExplainQuery {
     /// `None` if the client requests a token for itself.
-    person: Option<StoredRecord<Users>>,
+    user: Option<StoredRecord<Users>>,
     client: StoredRecord<Clients>,
     /// `None` for the scopes that the client gets when it requests none.
     scopes: Option<ScopeList>,
@@ -93,10 +93,10 @@ fn denial_message(lang: Lang, error: &IssueTokenError, for_user: bool) -> Option
         IssueTokenError::UserBlocked(stopped) => match stopped.blocker {
             AccessBlocker::Suspended => "rules-of-access-why-suspended",
             AccessBlocker::Unconfirmed => "idm-unconfirmed",
-            AccessBlocker::Ended => "rules-of-access-why-ended",
-            AccessBlocker::FactorNotShown | AccessBlocker::FactorMissing => "rules-of-access-why-factor",
+            AccessBlocker::Expired => "rules-of-access-why-ended",
+            AccessBlocker::FactorNotVerified | AccessBlocker::FactorMissing => "rules-of-access-why-factor",
             AccessBlocker::TemporaryPassword => "rules-of-access-why-password",
-            AccessBlocker::RulesUnsigned => "rules-of-access-why-unsigned",
+            AccessBlocker::AupUnsigned => "rules-of-access-why-unsigned",
             AccessBlocker::ProfileIncomplete => "rules-of-access-why-profile",
         },
     };
@@ -149,14 +149,15 @@ fn build_decision(
     let lang = visitor.lang();
     let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
     let Some(realm) = realm::get(view, visitor.realm())? else { return Ok(None) };
-    let ExplainQuery { person, client, scopes } = query;
-    let grant = default_grant(&client.row, person.is_some());
-    let user = person.as_ref().map(|person| person.key.1);
+    let ExplainQuery { user: user_id, client, scopes } = query;
+    let grant = default_grant(&client.row, user_id.is_some());
+    let user = user_id.as_ref().map(|user_id| user_id.key.1);
     let request = PreviewRequest { client, user, grant, scopes: scopes.as_ref(), expires_in: None };
     let TokenExplanation { outcome, scopes, .. } = explain(view, &realm, &request)?;
-    let name = person
-        .as_ref()
-        .map_or_else(|| client_summary::display_name(client).to_owned(), |person| policy_text::user_label(&person.row));
+    let name = user_id.as_ref().map_or_else(
+        || client_summary::display_name(client).to_owned(),
+        |user_id| policy_text::user_label(&user_id.row),
+    );
     let key = match &outcome {
         Err(_) => "rules-of-access-why-no-token",
         Ok(granted) if granted.is_empty() => "rules-of-access-why-nothing",
@@ -165,7 +166,7 @@ fn build_decision(
     };
     Ok(Some(DecisionView {
         heading: message_with_html(lang, key, &[("name", isolate(&name))]),
-        refused: outcome.err().and_then(|error| denial_message(lang, &error, person.is_some())),
+        denial: outcome.err().and_then(|error| denial_message(lang, &error, user_id.is_some())),
         lines: scopes.iter().map(|item| describe_verdict(lang, reader, &name, item)).collect::<Result<_, _>>()?,
     }))
 }
@@ -178,13 +179,13 @@ type QueryResult = Result<ExplainQuery, (FormErrors, CandidateLists)>;
 
 async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, PageError> {
     let lang = visitor.lang();
-    let [person, client_name] = [USER, CLIENT].map(|id| lookup::submitted_name(&visitor.page.call.query, id));
-    let user = if person.is_empty() {
+    let [user_id, client_name] = [USER, CLIENT].map(|id| lookup::submitted_name(&visitor.page.call.query, id));
+    let user = if user_id.is_empty() {
         None
     } else {
         Some(
             visitor
-                .read_listings(Permission::ReadRealm, |reader, lists| lookup::resolve_user(reader, lists, person))
+                .read_listings(Permission::ReadRealm, |reader, lists| lookup::resolve_user(reader, lists, user_id))
                 .await?,
         )
     };
@@ -195,11 +196,11 @@ async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, Page
     };
     let (mut errors, mut choices) = (FormErrors::empty(), CandidateLists::default());
     let [users, clients] = &mut choices;
-    let person = match user {
+    let user_id = match user {
         None => None,
         Some(NameMatch::Unique(user)) => Some(user),
         Some(NameMatch::Candidates(candidates)) => {
-            errors.push(USER, lookup::unresolved_message(lang, person, &candidates, "rules-of-access-no-person"));
+            errors.push(USER, lookup::unresolved_message(lang, user_id, &candidates, "rules-of-access-no-person"));
             *users = candidates;
             None
         }
@@ -221,7 +222,7 @@ async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, Page
     }
     Ok(match (client, scopes) {
         (Some(client), Ok(scopes)) if errors.is_empty() => {
-            Ok(ExplainQuery { person, client, scopes: Some(scopes).filter(|scopes| !scopes.is_empty()) })
+            Ok(ExplainQuery { user: user_id, client, scopes: Some(scopes).filter(|scopes| !scopes.is_empty()) })
         }
         _ => Err((errors, choices)),
     })
@@ -264,7 +265,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let mut inputs = build_inputs(&visitor, choices);
     // Show the resolved values: the URL may identify the user by ID, and a client may have been chosen after typing
     // only part of its name.
-    if let Some(ExplainQuery { person: user, client, .. }) = query {
+    if let Some(ExplainQuery { user, client, .. }) = query {
         let resolved = [(USER, user.map(|user| user.row.user_name)), (CLIENT, Some(client.key.1.to_string()))];
         for (id, value) in resolved {
             if let (Some(input), Some(value)) = (inputs.iter_mut().find(|input| input.id == id), value) {
@@ -276,6 +277,6 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let shell = PageLayout { failed: !errors.is_empty(), ..shell };
     Ok(page::render_console(
         status,
-        &ExplainPage { shell, tabs: tabs(lang, AccessTab::Explain), faults: errors, inputs, answer: decision },
+        &ExplainPage { shell, tabs: tabs(lang, AccessTab::Explain), errors, inputs, decision },
     ))
 }

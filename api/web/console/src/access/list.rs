@@ -56,7 +56,7 @@ pub(super) fn tabs(lang: Lang, current: AccessTab) -> Vec<TabLink> {
 /// A row of the list.
 pub(super) struct ListRow {
     /// The row's text, as HTML.
-    pub(super) words: String,
+    pub(super) text: String,
     /// The URL of the detail page; `None` if the caller has none.
     pub(super) href: Option<String>,
     /// Additional lines of HTML. Empty ones are omitted.
@@ -104,7 +104,7 @@ struct AccessListPage {
 }
 
 struct ListRowView {
-    words: Safe<String>,
+    text: Safe<String>,
     href: Option<String>,
     notes: Vec<Safe<String>>,
     forbids: bool,
@@ -112,9 +112,9 @@ struct ListRowView {
 
 impl From<ListRow> for ListRowView {
     fn from(line: ListRow) -> Self {
-        let ListRow { words: text, href, notes, forbids, .. } = line;
+        let ListRow { text, href, notes, forbids, .. } = line;
         Self {
-            words: Safe(text),
+            text: Safe(text),
             href,
             notes: notes.into_iter().filter(|note| !note.is_empty()).map(Safe).collect(),
             forbids,
@@ -124,11 +124,11 @@ impl From<ListRow> for ListRowView {
 
 /// Appends the last URL segment to links that have the same text but different targets.
 fn disambiguate_links(lines: &mut [ListRow]) {
-    let all: Vec<String> = lines.iter().map(|line| line.words.clone()).collect();
+    let all: Vec<String> = lines.iter().map(|line| line.text.clone()).collect();
     for line in lines {
         let number = line.href.as_deref().and_then(|href| href.rsplit('/').next()).unwrap_or_default();
-        if all.iter().filter(|text| **text == line.words).count() > 1 {
-            line.words = format!("{} ({})", line.words, escape_text(number));
+        if all.iter().filter(|text| **text == line.text).count() > 1 {
+            line.text = format!("{} ({})", line.text, escape_text(number));
         }
     }
 }

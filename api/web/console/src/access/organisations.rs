@@ -17,7 +17,7 @@ use woad_ui::urls;
 
 use super::list::{AccessTab, tabs};
 use crate::panel::{
-    self, ActionButton, Panel, PanelForm, Part, TableCell, build_table, cell_text, field_value, optional_input,
+    self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, cell_text, field_value, optional_input,
     optional_value, required_input,
 };
 
@@ -70,8 +70,8 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
                 .chain(build_inputs(lang, None))
                 .collect();
             parts.extend([
-                Part::Heading(lang.text("organisations-new")),
-                Part::Form(PanelForm::post(visitor, "new", all, "panel-save")),
+                PanelPart::Heading(lang.text("organisations-new")),
+                PanelPart::Form(PanelForm::post(visitor, "new", all, "panel-save")),
             ]);
         }
         Panel {
@@ -83,19 +83,19 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
         }
     } else {
         let item = all.iter().find(|item| item.id == id).ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
-        let mut parts = vec![Part::Links(vec![(
+        let mut parts = vec![PanelPart::Links(vec![(
             format!("/groups/{id}"),
             lang.with("organisations-members", "group", item.group.as_str()),
         )])];
         if can_manage {
-            parts.push(Part::Form(
+            parts.push(PanelPart::Form(
                 PanelForm::post(visitor, "set", build_inputs(lang, Some(item)), "panel-save").with_hidden("name", id),
             ));
-            parts.push(Part::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", id)]));
+            parts.push(PanelPart::Buttons(vec![ActionButton::new(lang.text("panel-delete"), "delete", id)]));
         }
         Panel { title: item.name.clone(), back: Some((PATH, title)), parts, ..Panel::default() }
     };
-    Panel { action: PATH.to_owned(), faults: errors, ..panel }.render(visitor, MenuSection::Access).await
+    Panel { action: PATH.to_owned(), errors, ..panel }.render(visitor, MenuSection::Access).await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {

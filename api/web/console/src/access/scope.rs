@@ -4,7 +4,7 @@ use askama::filters::Safe;
 use axum::response::Response;
 use raft_store_core::{TxDecision, View};
 use woad_http::page::PageCall;
-use woad_http::{Form, Services};
+use woad_http::{Form, Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::realm_scope::{self, InvalidRealmScopeError, NewRealmScope, RealmScopeError};
 use woad_identity::text::trim;
@@ -22,6 +22,7 @@ use woad_ui::menu::MenuSection;
 use super::detail::{self, DetailView, submitted_form, with_undo_fields};
 use super::html::code_html;
 use super::scopes::{ScopeEntry, describe_flags, list_scopes};
+use crate::path::ScopePath;
 
 const NEW_PATH: &str = "/access/scopes/new";
 const LIST_LINK: (&str, &str) = ("/access/scopes", "rules-of-access-scope-back");
@@ -147,13 +148,14 @@ fn href(entry: &ScopeEntry) -> String {
 /// Renders the page of an existing scope. `theirs` is the description that another user has saved in the meantime.
 async fn render_existing(
     visitor: &AuthenticatedRequest,
+    path: &ScopePath,
     errors: FormErrors,
     theirs: Option<String>,
 ) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), submitted_form(visitor));
     let detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
-        let is_requested = |entry: &ScopeEntry| entry.key() == visitor.path_param(0) && entry.can_change();
+        let is_requested = |entry: &ScopeEntry| entry.key() == path.scope && entry.can_change();
         let Some(entry) = list_scopes(view, visitor.realm())?.into_iter().find(is_requested) else { return Ok(None) };
         let (mut inputs, more) = build_inputs(lang, &form, Some(&entry));
         if let Some(description) = inputs.iter_mut().find(|input| input.id == DESCRIPTION && theirs.is_some()) {
@@ -170,7 +172,7 @@ async fn render_existing(
             more,
             more_now: summarise_flags(lang, &entry.fields()),
             submit: "rules-of-access-scope-save",
-            delete: entry.own.is_some().then_some(delete),
+            delete: entry.custom.is_some().then_some(delete),
             ..DetailView::default()
         }))
     };
@@ -221,29 +223,39 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     }
 }
 
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    render_existing(&AuthenticatedRequest::for_page(services, call).await?, FormErrors::empty(), None).await
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, ScopePath>,
+) -> Result<Response, PageError> {
+    render_existing(&AuthenticatedRequest::for_page(services, call).await?, &path, FormErrors::empty(), None).await
 }
 
-pub(super) async fn update(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn update(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, ScopePath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     if visitor.is_redisplay() {
-        return render_existing(&visitor, FormErrors::empty(), None).await;
+        return render_existing(&visitor, &path, FormErrors::empty(), None).await;
     }
-    if visitor.form().get("act") == Some("delete") { delete(&visitor).await } else { save(&visitor).await }
+    if visitor.form().get("act") == Some("delete") {
+        delete(&visitor, &path).await
+    } else {
+        save(&visitor, &path).await
+    }
 }
 
-async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
+async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Response, PageError> {
     let (lang, form, realm) = (visitor.lang(), visitor.form(), visitor.realm());
     let saved = visitor.transact(|tx| {
         visitor.authorize_read(tx, Permission::Administer)?;
-        let Some(entry) = list_scopes(tx, realm)?.into_iter().find(|entry| entry.key() == visitor.path_param(0)) else {
+        let Some(entry) = list_scopes(tx, realm)?.into_iter().find(|entry| entry.key() == path.scope) else {
             return Ok(TxDecision::NoWrite(Err(SaveScopeError::NotFound)));
         };
         let old = entry.fields();
         let description = match FieldChange::from_form(form, DESCRIPTION, &old.description) {
             FieldChange::Unchanged => old.description.clone(),
-            FieldChange::Updated(words) => words,
+            FieldChange::Updated(text) => text,
             FieldChange::Conflict(theirs) => return Ok(TxDecision::NoWrite(Err(SaveScopeError::Conflict(theirs)))),
         };
         let checkbox = |name: &str, current: bool| {
@@ -271,26 +283,26 @@ async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
         Err(SaveScopeError::NotFound) => redirect_not_found(visitor).await,
         Err(SaveScopeError::Conflict(theirs)) => {
             let errors = FormErrors::single(DESCRIPTION, lang.with("field-clash", "theirs", theirs.as_str()));
-            render_existing(visitor, errors, Some(theirs)).await
+            render_existing(visitor, path, errors, Some(theirs)).await
         }
-        Err(SaveScopeError::Rejected(error)) => render_existing(visitor, to_form_errors(lang, error), None).await,
+        Err(SaveScopeError::Rejected(error)) => render_existing(visitor, path, to_form_errors(lang, error), None).await,
     }
 }
 
 /// Deletes the realm's definition of a scope. A built-in scope remains, with its default description.
-async fn delete(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
+async fn delete(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Response, PageError> {
     let (lang, realm) = (visitor.lang(), visitor.realm());
     let found = visitor.read(|view| {
         visitor.authorize_read(view, Permission::Administer)?;
-        Ok(list_scopes(view, realm)?.into_iter().find(|entry| entry.key() == visitor.path_param(0)))
+        Ok(list_scopes(view, realm)?.into_iter().find(|entry| entry.key() == path.scope))
     });
     let Some(entry) = found.await? else { return redirect_not_found(visitor).await };
-    let Some(own) = &entry.own else { return redirect_not_found(visitor).await };
+    let Some(custom) = &entry.custom else { return redirect_not_found(visitor).await };
     let old = entry.fields();
     if entry.system.is_none() && !visitor.has_confirmed(&old.value) {
         let prompt = ConfirmationPrompt {
             title: lang.with("rules-of-access-scope-delete-title", "scope", old.value.as_str()),
-            words: vec![Safe(escape_text(&lang.text("rules-of-access-scope-delete-words")))],
+            text: vec![Safe(escape_text(&lang.text("rules-of-access-scope-delete-words")))],
             submit: lang.text("rules-of-access-scope-delete"),
             action: href(&entry),
             fields: vec![("act".to_owned(), "delete".to_owned())],
@@ -300,7 +312,7 @@ async fn delete(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
         };
         return visitor.render_confirmation(MenuSection::Access, prompt).await;
     }
-    let deleted = visitor.transact(|tx| realm_scope::delete(tx, realm, own.key.1, &visitor.caller));
+    let deleted = visitor.transact(|tx| realm_scope::delete(tx, realm, custom.key.1, &visitor.caller));
     if deleted.await?.is_err() {
         return redirect_not_found(visitor).await;
     }

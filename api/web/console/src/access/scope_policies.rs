@@ -59,7 +59,7 @@ fn build_row(
 ) -> Result<ListRow, AbortError> {
     let name = subject_name(lang, reader, fields.selector)?;
     Ok(ListRow {
-        words: describe_with_name(lang, &name, &fields),
+        text: describe_with_name(lang, &name, &fields),
         href: Some(href(id)),
         notes: vec![user_text_html(&fields.description)],
         forbids: fields.rule == PolicyRule::Deny,

@@ -85,7 +85,7 @@ pub(super) async fn delete(visitor: &AuthenticatedRequest, id: PolicyId) -> Resu
         if !visitor.has_confirmed(&confirmation) {
             let prompt = ConfirmationPrompt {
                 title: lang.text("rules-of-access-delete-title"),
-                words: vec![Safe(sentence), Safe(escape_text(&effect))],
+                text: vec![Safe(sentence), Safe(escape_text(&effect))],
                 submit: lang.text("rules-of-access-delete"),
                 action: href(id),
                 fields: vec![("act".to_owned(), "delete".to_owned())],

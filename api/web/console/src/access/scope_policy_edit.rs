@@ -2,8 +2,8 @@
 
 use axum::response::Response;
 use raft_store_core::{AbortError, Read, Revision, StoredRecord, TxDecision, View};
-use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Services, WithPath};
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::policy::{self, PolicyFields, PolicyId, ScopePolicies, UpdatePolicyError, UserSelector};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -19,6 +19,7 @@ use super::html::{code_html, strip_html, user_text_html};
 use super::scope_policies::{href, selector_kind};
 use super::scope_policy_form::{self, FOR, MATCHING, NOTE, PolicyFormError, RULE, SCOPES, SUBJECT};
 use super::{policy_text, scope_policy_delete};
+use crate::path::IdPath;
 
 const NEW_PATH: &str = "/access/rules/new";
 const LIST_LINK: (&str, &str) = ("/access", "rules-of-access-back");
@@ -26,8 +27,8 @@ const LIST_LINK: (&str, &str) = ("/access", "rules-of-access-back");
 const REVISION: &str = "revision";
 
 /// Parses the policy ID from the path.
-fn path_id(visitor: &AuthenticatedRequest) -> Result<PolicyId, PageError> {
-    visitor.path_param(0).parse().map(PolicyId).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
+fn path_id(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<PolicyId, PageError> {
+    path.id.parse().map(PolicyId).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
 }
 
 /// Returns the username or group name that the form shows for a policy's selector.
@@ -60,7 +61,7 @@ pub(super) fn to_form_fields(fields: &PolicyFields) -> Vec<(&'static str, String
 
 async fn render_new(visitor: &AuthenticatedRequest, invalid: PolicyFormError) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), submitted_form(visitor));
-    let PolicyFormError { faults: errors, choices } = invalid;
+    let PolicyFormError { errors, choices } = invalid;
     let detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
         Ok(Some(DetailView {
@@ -84,13 +85,13 @@ async fn render_existing(
     conflict: bool,
 ) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), submitted_form(visitor));
-    let PolicyFormError { faults: errors, choices } = invalid;
+    let PolicyFormError { errors, choices } = invalid;
     let detail = |view: &View<'_>, can_edit: bool| {
         let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
         let Some(stored) = reader.policy(id)? else { return Ok(None) };
         let fields = stored.row.to_fields()?;
         let (sentence, description) = (policy_text::describe_policy(lang, reader, &fields)?, &fields.description);
-        let day = time_format::format_date(lang, stored.row.modified_ms).words;
+        let day = time_format::format_date(lang, stored.row.modified_ms).text;
         let mut detail = DetailView {
             title: strip_html(&sentence),
             heading: sentence,
@@ -175,14 +176,20 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
         .await
 }
 
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render_existing(&visitor, path_id(&visitor)?, PolicyFormError::default(), false).await
+    render_existing(&visitor, path_id(&visitor, &path)?, PolicyFormError::default(), false).await
 }
 
-pub(super) async fn update(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn update(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let id = path_id(&visitor)?;
+    let id = path_id(&visitor, &path)?;
     if visitor.is_redisplay() {
         return render_existing(&visitor, id, PolicyFormError::default(), false).await;
     }

@@ -29,14 +29,14 @@ pub(super) const BLOCK_PARENTS: &str = "block-parents";
 /// The validation errors of a submitted policy form.
 #[derive(Default)]
 pub(super) struct PolicyFormError {
-    pub(super) faults: FormErrors,
+    pub(super) errors: FormErrors,
     /// The users or groups that an ambiguous name may refer to.
     pub(super) choices: Vec<InputChoice>,
 }
 
 impl From<FormErrors> for PolicyFormError {
     fn from(errors: FormErrors) -> Self {
-        Self { faults: errors, choices: Vec::new() }
+        Self { errors, choices: Vec::new() }
     }
 }
 
@@ -189,7 +189,7 @@ async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSel
     Ok(found.await?.map_err(|choices| {
         let fallback = if is_group { "rules-of-access-no-group" } else { "rules-of-access-no-person" };
         PolicyFormError {
-            faults: FormErrors::single(SUBJECT, lookup::unresolved_message(lang, subject_name, &choices, fallback)),
+            errors: FormErrors::single(SUBJECT, lookup::unresolved_message(lang, subject_name, &choices, fallback)),
             choices,
         }
     }))
@@ -206,7 +206,7 @@ pub(super) async fn parse(visitor: &AuthenticatedRequest) -> Result<Result<Polic
     };
     for (field, is_missing) in [(RULE, rule.is_none()), (MATCHING, matching.is_none())] {
         if is_missing {
-            invalid.faults.push(field, lang.text("rules-of-access-choose"));
+            invalid.errors.push(field, lang.text("rules-of-access-choose"));
         }
     }
     let (Some(rule), Some(matching), Some(selector)) = (rule, matching, selector) else { return Ok(Err(invalid)) };
@@ -257,9 +257,9 @@ pub(super) fn to_form_errors(lang: Lang, fields: &PolicyFields, error: &CreatePo
             (BLOCK_PARENTS, "refused-too-early")
         }
         CreatePolicyError::Invalid(InvalidPolicyError::TooManyScopes) => (SCOPES, "rules-of-access-too-many-scopes"),
-        CreatePolicyError::Invalid(InvalidPolicyError::Scope { index: place, error: fault }) => {
+        CreatePolicyError::Invalid(InvalidPolicyError::Scope { index: place, error: failure }) => {
             let scope = fields.scopes.as_ref().and_then(|scopes| scopes.get(*place)).map_or("", String::as_str);
-            return FormErrors::single(SCOPES, scope_error_message(lang, scope, *fault));
+            return FormErrors::single(SCOPES, scope_error_message(lang, scope, *failure));
         }
     };
     FormErrors::single(field, lang.text(key))

@@ -34,7 +34,7 @@ const LIST_CONFIG: ListConfig = ListConfig {
 pub(super) struct ScopeEntry {
     pub(super) scope: KnownScope,
     /// The realm's own definition of the scope, if any.
-    pub(super) own: Option<StoredRecord<RealmScopes>>,
+    pub(super) custom: Option<StoredRecord<RealmScopes>>,
     /// The built-in definition; `None` if the realm added the scope.
     pub(super) system: Option<SystemScope>,
 }
@@ -42,7 +42,7 @@ pub(super) struct ScopeEntry {
 impl ScopeEntry {
     /// Returns the scope's URL segment: its name if it is built in, otherwise its numeric ID in the realm.
     pub(super) fn key(&self) -> String {
-        let number = self.own.as_ref().filter(|_| self.system.is_none()).map(|own| own.key.1.to_string());
+        let number = self.custom.as_ref().filter(|_| self.system.is_none()).map(|item| item.key.1.to_string());
         number.unwrap_or_else(|| self.scope.value.clone())
     }
 
@@ -53,8 +53,8 @@ impl ScopeEntry {
 
     /// Returns the scope's current settings.
     pub(super) fn fields(&self) -> NewRealmScope {
-        let (path, value) = match &self.own {
-            Some(own) => (own.row.path, own.row.value.clone()),
+        let (path, value) = match &self.custom {
+            Some(custom) => (custom.row.path, custom.row.value.clone()),
             None => (false, self.scope.value.clone()),
         };
         let KnownScope { description, restricted, default, .. } = self.scope.clone();
@@ -74,15 +74,15 @@ pub(super) fn describe_flags(lang: Lang, scope: &NewRealmScope) -> Vec<String> {
 
 /// Lists all scopes of the realm, including the built-in ones.
 pub(super) fn list_scopes(read: &impl Read, realm: &RealmId) -> Result<Vec<ScopeEntry>, AbortError> {
-    let own = realm_scope::list(read, realm)?;
+    let custom = realm_scope::list(read, realm)?;
     let to_entry = |scope: KnownScope| {
-        let is_match = |own: &&StoredRecord<RealmScopes>| {
-            let suffix = if own.row.path { ":/" } else { "" };
-            scope.value.strip_suffix(suffix) == Some(own.row.value.as_str())
+        let is_match = |item: &&StoredRecord<RealmScopes>| {
+            let suffix = if item.row.path { ":/" } else { "" };
+            scope.value.strip_suffix(suffix) == Some(item.row.value.as_str())
         };
-        let own = own.iter().find(is_match).cloned();
+        let custom = custom.iter().find(is_match).cloned();
         let system = SYSTEM_SCOPES.iter().find(|system| system.value == scope.value).copied();
-        ScopeEntry { scope, own, system }
+        ScopeEntry { scope, custom, system }
     };
     Ok(realm_scope::list_known(read, realm)?.into_iter().map(to_entry).collect())
 }
@@ -91,9 +91,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let lang = visitor.lang();
     let entries = |view: &View<'_>, _: ReadAccess<'_, View<'_>>| {
-        let own = CustomScopeDescriptions::load(view, visitor.realm())?;
+        let custom = CustomScopeDescriptions::load(view, visitor.realm())?;
         let with_description = |entry: ScopeEntry| {
-            let description = describe(lang, &own, &entry.scope.value).words.0;
+            let description = describe(lang, &custom, &entry.scope.value).text.0;
             (entry, message_with_html(lang, "can", &[("what", description)]).0)
         };
         Ok(list_scopes(view, visitor.realm())?.into_iter().map(with_description).collect())
@@ -101,7 +101,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let line = |_: ReadAccess<'_, View<'_>>, (entry, description): (ScopeEntry, String), can_edit: bool| {
         let flags = describe_flags(lang, &entry.fields()).join(" ");
         Ok(ListRow {
-            words: code_html(&entry.scope.value),
+            text: code_html(&entry.scope.value),
             href: (can_edit && entry.can_change()).then(|| format!("/access/scopes/{}", entry.key())),
             cells: vec![entry.scope.value, strip_html(&description), flags.clone()],
             notes: vec![description, escape_text(&flags)],

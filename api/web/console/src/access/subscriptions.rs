@@ -17,8 +17,8 @@ use woad_ui::{time_format, urls};
 
 use super::list::{AccessTab, tabs};
 use crate::panel::{
-    self, ActionButton, Panel, PanelForm, Part, TableCell, build_table, checkbox_input, field_value, optional_input,
-    optional_value, required_input,
+    self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, checkbox_input, field_value,
+    optional_input, optional_value, required_input,
 };
 
 const PATH: &str = "/access/receivers";
@@ -108,8 +108,8 @@ fn list_panel(visitor: &AuthenticatedRequest, all: &[SubscriptionView], can_mana
             .chain(build_inputs(lang, None))
             .collect();
         parts.extend([
-            Part::Heading(lang.text("receivers-new")),
-            Part::Form(PanelForm::post(visitor, "new", all, "panel-save")),
+            PanelPart::Heading(lang.text("receivers-new")),
+            PanelPart::Form(PanelForm::post(visitor, "new", all, "panel-save")),
         ]);
     }
     Panel {
@@ -125,17 +125,17 @@ fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView,
     let (lang, id) = (visitor.lang(), subscription.id.as_str());
     let delivered = subscription
         .delivered_ms
-        .map_or_else(|| lang.text("receivers-never"), |ms| time_format::format_date_time(lang, ms).words);
+        .map_or_else(|| lang.text("receivers-never"), |ms| time_format::format_date_time(lang, ms).text);
     let row = vec![
         state_label(lang, subscription).into(),
         subscription.position.to_string().into(),
         subscription.behind.to_string().into(),
         delivered.into(),
     ];
-    let mut parts: Vec<Part> = subscription
+    let mut parts: Vec<PanelPart> = subscription
         .answer
         .iter()
-        .map(|response| Part::Warning(lang.with("receivers-answer", "answer", response.as_str())))
+        .map(|response| PanelPart::Warning(lang.with("receivers-answer", "answer", response.as_str())))
         .collect();
     parts.extend(build_table(
         lang,
@@ -143,7 +143,7 @@ fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView,
         [row].into_iter(),
     ));
     if subscription.kind == SubscriptionKind::Scim {
-        parts.push(Part::Links(vec![(
+        parts.push(PanelPart::Links(vec![(
             urls::build("/reports/refused-people", &[("receiver", id)]),
             lang.text("report-refused-people"),
         )]));
@@ -158,14 +158,14 @@ fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView,
         let off = matches!(subscription.state, "on" | "failing")
             .then(|| ActionButton::new(lang.text("receivers-switch-off"), "off", id));
         parts.extend([
-            Part::Form(PanelForm::post(visitor, "on", resume, "receivers-go-on").with_hidden("name", id)),
-            Part::Heading(lang.text("panel-settings")),
-            Part::Form(
+            PanelPart::Form(PanelForm::post(visitor, "on", resume, "receivers-go-on").with_hidden("name", id)),
+            PanelPart::Heading(lang.text("panel-settings")),
+            PanelPart::Form(
                 PanelForm::post(visitor, "set", build_inputs(lang, Some(subscription)), "panel-save")
                     .with_hidden("name", id)
                     .with_hidden("kind", subscription.kind.name()),
             ),
-            Part::Buttons(
+            PanelPart::Buttons(
                 off.into_iter().chain([ActionButton::new(lang.text("panel-delete"), "delete", id)]).collect(),
             ),
         ]);
@@ -196,7 +196,7 @@ async fn render(
         None => return Err(visitor.page.fail(PageErrorKind::NotFound)),
     };
     let once = key.map(|key| (visitor.lang().text("receivers-key-once"), key));
-    Panel { action: PATH.to_owned(), once, faults: errors, ..panel }.render(visitor, MenuSection::Access).await
+    Panel { action: PATH.to_owned(), once, errors, ..panel }.render(visitor, MenuSection::Access).await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {

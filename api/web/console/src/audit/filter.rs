@@ -1,6 +1,6 @@
 //! The audit log filter, parsed from the query string.
 
-use raft_store_core::{AbortError, Timestamp, View};
+use raft_store_core::{AbortError, DAY_MS, Timestamp, View};
 use woad_http::page::PageErrorKind;
 use woad_identity::UserId;
 use woad_identity::access::{Permission, ReadAccess};
@@ -11,8 +11,6 @@ use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
-
-const DAY_MS: u64 = 24 * 3600 * 1000;
 
 /// The parameter for the user that an event concerns.
 const USER: &str = "person";
@@ -26,13 +24,13 @@ pub(super) const KIND: &str = "kind";
 /// The criteria that select audit events.
 #[derive(Default)]
 pub(super) struct AuditFilterForm {
-    person: Option<UserId>,
+    user: Option<UserId>,
     actor: Option<String>,
     event: Option<EventName>,
     since: Option<Timestamp>,
     until: Option<Timestamp>,
     /// The errors for criteria that could not be parsed or resolved.
-    pub(super) faults: FormErrors,
+    pub(super) errors: FormErrors,
 }
 
 /// Finds a user by ID, username or email address. A deleted user can be found only by ID.
@@ -65,9 +63,9 @@ impl AuditFilterForm {
             let mut filter = Self { event: event.clone(), ..Self::default() };
             let (user, actor) = (visitor.query_param(USER), visitor.query_param(ACTOR));
             if !user.is_empty() {
-                filter.person = resolve_user(reader, user)?;
-                if filter.person.is_none() {
-                    filter.faults.push(USER, lang.text("history-nobody"));
+                filter.user = resolve_user(reader, user)?;
+                if filter.user.is_none() {
+                    filter.errors.push(USER, lang.text("history-nobody"));
                 }
             }
             if !actor.is_empty() {
@@ -81,7 +79,7 @@ impl AuditFilterForm {
             let text = visitor.query_param(name);
             let end = parse_end_of_day(text);
             if end.is_none() && !text.is_empty() {
-                filter.faults.push(name, lang.text("history-no-day"));
+                filter.errors.push(name, lang.text("history-no-day"));
             }
             end.map(|end| Timestamp(end.saturating_sub(before)))
         };
@@ -92,7 +90,7 @@ impl AuditFilterForm {
     /// Builds the search for events older than `before`.
     pub(super) fn to_search(&self, before: Option<u64>, limit: usize) -> AuditFilter<'static> {
         AuditFilter {
-            user: self.person,
+            user: self.user,
             actor: self.actor.clone(),
             event: self.event.clone(),
             since: self.since,

@@ -46,7 +46,7 @@ impl MessageArg {
 /// A name with an optional link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct LinkedName {
-    words: String,
+    text: String,
     /// The link target; empty if there is none.
     href: String,
     /// Text that only screen readers announce, to distinguish namesakes.
@@ -59,11 +59,11 @@ impl LinkedName {
     }
 
     fn link(label: impl Into<String>, href: String) -> Self {
-        Self { words: label.into(), href, unseen: String::new() }
+        Self { text: label.into(), href, unseen: String::new() }
     }
 
     fn html(&self) -> String {
-        let label = isolate(&self.words);
+        let label = isolate(&self.text);
         if self.href.is_empty() {
             return label;
         }
@@ -95,7 +95,7 @@ impl EventMessage {
     pub(super) fn text(&self, lang: Lang) -> String {
         let mut args = FluentArgs::new();
         for (name, linked) in &self.names {
-            args.set(*name, linked.words.as_str());
+            args.set(*name, linked.text.as_str());
         }
         lang.format(self.message, &args)
     }
@@ -103,7 +103,7 @@ impl EventMessage {
 
 /// Formats audit events as localised messages.
 pub(super) struct EventFormatter<'a, 'v> {
-    pub(super) seen: ReadAccess<'a, View<'v>>,
+    pub(super) reader: ReadAccess<'a, View<'v>>,
     pub(super) lang: Lang,
     /// The user who views the events, shown as "You".
     pub(super) viewer: UserId,
@@ -167,19 +167,19 @@ impl EventFormatter<'_, '_> {
     }
 
     pub(super) fn user_link(&self, id: &str) -> Result<LinkedName, AbortError> {
-        let found = UserId::parse(id).ok().map(|id| self.seen.user(id)).transpose()?.flatten();
+        let found = UserId::parse(id).ok().map(|id| self.reader.user(id)).transpose()?.flatten();
         let Some(user) = found else { return Ok(LinkedName::plain(id)) };
         let link = LinkedName::link(display_name(&user.row), format!("/people/{id}"));
         Ok(LinkedName { unseen: user.row.user_name, ..link })
     }
 
     fn group_link(&self, id: &str) -> Result<LinkedName, AbortError> {
-        let found = GroupId::parse(id).ok().map(|id| self.seen.full_name(id)).transpose()?.flatten();
+        let found = GroupId::parse(id).ok().map(|id| self.reader.full_name(id)).transpose()?.flatten();
         Ok(found.map_or_else(|| LinkedName::plain(id), |name| LinkedName::link(name, format!("/groups/{id}"))))
     }
 
     fn client_link(&self, id: &str) -> Result<LinkedName, AbortError> {
-        let found = ClientId::parse(id).ok().map(|id| self.seen.client(&id)).transpose()?.flatten();
+        let found = ClientId::parse(id).ok().map(|id| self.reader.client(&id)).transpose()?.flatten();
         let Some(client) = found else { return Ok(LinkedName::plain(id)) };
         Ok(LinkedName {
             unseen: id.to_owned(),
@@ -199,7 +199,7 @@ impl EventFormatter<'_, '_> {
             other => {
                 let Some(group) = other.strip_prefix("manager:") else { return Ok(LinkedName::plain(other)) };
                 let group = self.group_link(group)?;
-                return Ok(LinkedName::plain(self.lang.with("history-role-manager", "group", group.words)));
+                return Ok(LinkedName::plain(self.lang.with("history-role-manager", "group", group.text)));
             }
         };
         Ok(LinkedName::plain(self.lang.text(message)))

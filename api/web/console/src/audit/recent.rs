@@ -21,7 +21,7 @@ pub(crate) struct RecentChange {
     /// The time of the event, as cluster time in ms.
     pub(crate) at_ms: u64,
     /// The description with links, such as "Mira Vogt joined atlas".
-    pub(crate) what: Safe<String>,
+    pub(crate) description: Safe<String>,
     /// The actor, such as "Ada Falk" or "You".
     pub(crate) by: Safe<String>,
 }
@@ -37,18 +37,21 @@ pub(crate) fn recent_changes(
         return Ok(Vec::new());
     }
     let lang = visitor.lang();
-    let formatter =
-        EventFormatter { seen: visitor.authorize_read(view, Permission::ReadAudit)?, lang, viewer: visitor.user_id() };
+    let formatter = EventFormatter {
+        reader: visitor.authorize_read(view, Permission::ReadAudit)?,
+        lang,
+        viewer: visitor.user_id(),
+    };
     let (mut changes, mut before) = (Vec::new(), None);
     for _ in 0..MAX_SCANNED / BATCH_SIZE {
         let found =
-            formatter.seen.audit_events(&AuditFilter { before, limit: BATCH_SIZE, ..AuditFilter::default() })?;
+            formatter.reader.audit_events(&AuditFilter { before, limit: BATCH_SIZE, ..AuditFilter::default() })?;
         for event in &found.events {
             let Some(body) = parse_body(event).filter(|body| is_change(&body.what)) else { continue };
             changes.push(RecentChange {
                 when: time_format::format_date_time(lang, event.stamp.0),
                 at_ms: event.stamp.0,
-                what: formatter.describe_event(Some(&body))?.html(lang),
+                description: formatter.describe_event(Some(&body))?.html(lang),
                 by: formatter.describe_actor(Some(&body))?.html(lang),
             });
             if changes.len() >= count {

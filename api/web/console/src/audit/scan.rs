@@ -25,7 +25,7 @@ pub(super) async fn scan_events<T: Send>(
 ) -> Result<EventBatch<T>, PageError> {
     let read_batch = |view: &View<'_>| {
         let reader = visitor.authorize_read(view, Permission::ReadAudit)?;
-        let formatter = EventFormatter { seen: reader, lang: visitor.lang(), viewer: visitor.user_id() };
+        let formatter = EventFormatter { reader, lang: visitor.lang(), viewer: visitor.user_id() };
         let found = reader.audit_events(&filter.to_search(before, limit))?;
         let rows = found.events.iter().map(|event| row(&formatter, event.stamp.0, parse_body(event).as_ref()));
         Ok(EventBatch { rows: rows.collect::<Result<_, _>>()?, next: found.next })

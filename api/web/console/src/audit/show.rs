@@ -37,13 +37,13 @@ const KINDS: [(&str, &str); 6] = [
 ];
 
 #[derive(Template)]
-#[template(path = "history.html")]
+#[template(path = "audit_log.html")]
 struct AuditLogPage {
     shell: PageLayout,
     kinds: Vec<(String, String, bool)>,
     /// The inputs for the other filter criteria.
     inputs: Vec<FormInput>,
-    faults: FormErrors,
+    errors: FormErrors,
     kind: String,
     rows: Vec<AuditEventRow>,
     /// The message to show if the search found nothing.
@@ -53,7 +53,7 @@ struct AuditLogPage {
 
 /// A row of the audit log.
 struct AuditEventRow {
-    what: Safe<String>,
+    description: Safe<String>,
     by: Safe<String>,
     when: FormattedTime,
     /// The actor's IP address; empty if unknown.
@@ -67,7 +67,7 @@ impl AuditEventRow {
         body: Option<&AuditEventBody<'_>>,
     ) -> Result<Self, AbortError> {
         Ok(Self {
-            what: formatter.describe_event(body)?.html(formatter.lang),
+            description: formatter.describe_event(body)?.html(formatter.lang),
             by: formatter.describe_actor(body)?.html(formatter.lang),
             when: time_format::format_date_time(formatter.lang, at_ms),
             from: body.and_then(|body| body.address).map(|ip| ip.to_string()).unwrap_or_default(),
@@ -79,13 +79,13 @@ impl AuditEventRow {
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let filter = AuditFilterForm::from_query(&visitor).await?;
-    if visitor.query_param("as") == "csv" && filter.faults.is_empty() {
+    if visitor.query_param("as") == "csv" && filter.errors.is_empty() {
         return export::download(visitor, filter).await;
     }
     let (lang, call) = (visitor.lang(), &visitor.page.call);
     let (page_size, mut rows) = (pagination::page_size(call), Vec::new());
     let mut next = visitor.query_param("after").parse().ok();
-    if filter.faults.is_empty() {
+    if filter.errors.is_empty() {
         for _ in 0..MAX_SCANS {
             let found =
                 scan_events(&visitor, &filter, (next, page_size.saturating_sub(rows.len())), AuditEventRow::from_event)
@@ -100,7 +100,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         next = None;
     }
     let nothing = match next {
-        _ if !rows.is_empty() || !filter.faults.is_empty() => None,
+        _ if !rows.is_empty() || !filter.errors.is_empty() => None,
         Some(_) => Some(lang.text("history-not-yet")),
         None => Some(lang.text("history-nothing")),
     };
@@ -114,7 +114,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         inputs: build_inputs(lang, &visitor),
         kind: kind.to_owned(),
         paging: if rows.is_empty() { paging } else { paging.with_sizes(call, rows.len()).with_csv(call) },
-        faults: filter.faults,
+        errors: filter.errors,
         nothing,
         rows,
     };

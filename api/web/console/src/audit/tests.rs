@@ -126,16 +126,18 @@ async fn only_administrators_and_auditors_read_audit_log() {
 /// Every new realm event needs a message. The manual lists all events.
 #[test]
 fn every_realm_event_has_a_message() {
-    let manual = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/audit.md")).unwrap();
+    let manual =
+        std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/reference/audit-events.md"))
+            .unwrap();
     let rows = manual.lines().filter_map(|line| line.strip_prefix("| `")?.split_once("` | `"));
     let of_cluster = |category: &str| category.contains("| `CLUSTER` |");
     let in_realms = ["message.retry", "message.drop", "restore.repeat", "restore.signing_keys", "restore.vo_signer"];
-    let wanted =
+    let expected =
         rows.filter(|(_, rest)| rest.contains("Event` |") || rest.contains("Registered` |") || rest.contains("Owner"));
-    let wanted = wanted.filter(|(event, rest)| !of_cluster(rest) || in_realms.contains(event));
-    let wanted: BTreeSet<String> = wanted.map(|(event, _)| event.replace("`, `", " ")).collect();
+    let expected = expected.filter(|(event, rest)| !of_cluster(rest) || in_realms.contains(event));
+    let expected: BTreeSet<String> = expected.map(|(event, _)| event.replace("`, `", " ")).collect();
     let known: BTreeSet<String> = EVENT_MESSAGES.iter().map(|(event, ..)| (*event).to_owned()).collect();
-    assert_eq!(known, wanted);
+    assert_eq!(known, expected);
     for event in known {
         assert!(EventName::parse(event.split(' ').next().unwrap()).is_ok(), "{event}");
     }

@@ -22,5 +22,5 @@ pub(crate) struct ClientCredentialsPage {
     /// The issuer URL by which clients discover this realm.
     pub(crate) issuer: String,
     /// The URL to continue to after copying the credentials.
-    pub(crate) onwards: String,
+    pub(crate) next: String,
 }

@@ -51,7 +51,7 @@ impl ClientFormInputs {
     pub(crate) fn new(lang: Lang, form: &Form) -> Self {
         let choice = |(value, _, label, hint): (&str, ClientTemplate, &str, &str)| InputChoice {
             value: value.to_owned(),
-            words: lang.text(label),
+            text: lang.text(label),
             hint: lang.text(hint),
         };
         let kind = FormInput {

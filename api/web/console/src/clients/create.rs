@@ -5,7 +5,7 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, ClusterLevel, Read, TxDecision, View};
 use serde_json::Value;
-use woad_admin_api::client::ClientTemplate as Kinds;
+use woad_admin_api::client::ClientTemplate;
 use woad_http::page::PageCall;
 use woad_http::{Form, Services};
 use woad_identity::access::{self, Permission};
@@ -36,7 +36,7 @@ const APPROVED: &str = "approved_for_everybody";
 const INITIAL_SETTINGS: [&str; 3] = [APPROVED, "scope-offline_access", "lines-post_logout_redirect_uris"];
 
 #[derive(Template)]
-#[template(path = "application_new.html")]
+#[template(path = "client_create.html")]
 struct CreateClientPage {
     shell: PageLayout,
     csrf: String,
@@ -47,7 +47,7 @@ struct CreateClientPage {
     more: Vec<FormInput>,
     /// A summary of the collapsed settings' defaults.
     defaults: String,
-    faults: FormErrors,
+    errors: FormErrors,
 }
 
 /// `GET /applications/new`.
@@ -86,7 +86,7 @@ fn build_page(
     let can_preapprove =
         view.level() >= ClusterLevel::RELEASE_0_3 && visitor.has_permission(view, Permission::Administer)?;
     let (learns, more) = extra_settings(profile, can_preapprove);
-    let defaults = Kinds::Web.default_fields();
+    let defaults = ClientTemplate::Web.default_fields();
     let input = |setting: ClientSetting| {
         let input = setting.input(lang, &setting.value(&defaults, profile));
         FormInput { was: None, ..input }.with_submitted(form)
@@ -112,7 +112,7 @@ fn build_page(
         learns: learns.into_iter().map(input).collect(),
         more,
         defaults: lang.with("applications-defaults", "span", lifetime),
-        faults: errors,
+        errors,
     })
 }
 
@@ -206,7 +206,7 @@ async fn render_credentials(
         id: id.to_string(),
         secret: created.with_secret.then_some(secret),
         issuer: realm.issuer.clone(),
-        onwards: href(id, ""),
+        next: href(id, ""),
     };
     Ok(page::render_console(StatusCode::OK, &credentials))
 }

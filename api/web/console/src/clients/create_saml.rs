@@ -5,7 +5,7 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, View};
 use serde_json::Value;
-use woad_admin_api::client::ClientTemplate as Kinds;
+use woad_admin_api::client::ClientTemplate;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::ClientId;
@@ -29,7 +29,7 @@ use super::settings::saml_settings;
 use crate::client_form::FORM;
 
 #[derive(Template)]
-#[template(path = "application_new_saml.html")]
+#[template(path = "client_create_saml.html")]
 struct CreateSamlClientPage {
     shell: PageLayout,
     csrf: String,
@@ -40,7 +40,7 @@ struct CreateSamlClientPage {
     first: Vec<FormInput>,
     learns: Vec<FormInput>,
     more: Vec<FormInput>,
-    faults: FormErrors,
+    errors: FormErrors,
 }
 
 /// Returns the new client's ID. It is carried in the form, so that submitting the form twice creates only one client.
@@ -62,7 +62,7 @@ fn load_settings(
 }
 
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
-    let (id, defaults) = (new_client_id(visitor)?, Kinds::Web.default_fields());
+    let (id, defaults) = (new_client_id(visitor)?, ClientTemplate::Web.default_fields());
     let template = visitor.read(|view| {
         let (profile, first, more) = load_settings(visitor, view)?;
         let (learns, first) = first.into_iter().partition(|setting| matches!(setting.of, SettingTarget::Scope(_)));
@@ -85,7 +85,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
             first,
             learns,
             more,
-            faults: errors.clone(),
+            errors: errors.clone(),
         })
     });
     Ok(page::render_console(if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST }, &template.await?))

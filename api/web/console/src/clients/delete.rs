@@ -1,41 +1,36 @@
 //! `POST /applications/{id}/delete`.
 
 use axum::response::Response;
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::client;
 use woad_identity::references::ReferenceTarget;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::html::plain;
 use woad_ui::menu::MenuSection;
 
-use super::{href, load_impact, not_found_error, path_client_id};
+use super::{load_impact, not_found_error, path_client_id};
+use crate::path::IdPath;
 use crate::referrers::DeletionNotice;
 
 /// Deletes a client after confirmation.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
     let impact = load_impact(&visitor, &id).await?;
     if !visitor.has_confirmed(&impact.confirmation_token()) {
         let notice =
             DeletionNotice::read(&visitor, Permission::ManageClients, &[ReferenceTarget::Client(id.to_string())])
                 .await?;
-        let mut paragraphs = impact.paragraphs(lang, lang.text("applications-delete-words"));
-        paragraphs.extend(notice.cascade.as_deref().map(plain));
-        let prompt = ConfirmationPrompt {
-            title: lang.with("applications-delete-title", "name", impact.name.as_str()),
-            words: paragraphs,
-            submit: lang.text("applications-delete"),
-            action: href(&id, "/delete"),
-            sure: impact.confirmation_token(),
-            back: href(&id, ""),
-            ..ConfirmationPrompt::default()
-        };
+        let keys = ["applications-delete-title", "applications-delete-words", "applications-delete"];
+        let mut prompt = impact.build_prompt(lang, &id, "/delete", keys);
+        prompt.text.extend(notice.cascade.as_deref().map(plain));
         return visitor.render_confirmation(MenuSection::Applications, prompt).await;
     }
     let result = visitor.transact(|tx| client::delete(tx, visitor.realm(), &id, &visitor.caller)).await?;

@@ -5,8 +5,8 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, ClusterLevel, PermissionDenial, Read, StoredRecord, TxDecision, View};
 use serde_json::Value;
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::access::{Permission, can_manage_client};
 use woad_identity::client::{
     self, ClientOperationError, ClientPatch, Clients, InvalidClientError, is_redirect_uri, to_object,
@@ -28,12 +28,13 @@ use super::setting::{ClientJson, ClientSetting, SettingTarget};
 use super::settings::{SettingsSection, saml_settings};
 use super::{find_client, href, not_found_error, path_client_id};
 use crate::client_form::FORM;
+use crate::path::IdPath;
 
 /// The form field that selects the settings section.
 const PART: &str = "part";
 
 #[derive(Template)]
-#[template(path = "application_change.html")]
+#[template(path = "client_edit.html")]
 struct EditClientPage {
     shell: PageLayout,
     csrf: String,
@@ -48,13 +49,13 @@ struct EditClientPage {
     more: Vec<FormInput>,
     /// Links to the other settings sections.
     others: Vec<(String, String)>,
-    faults: FormErrors,
+    errors: FormErrors,
 }
 
 /// The reasons a submitted form was not saved.
 #[derive(Clone, Default)]
 struct ClientFormError {
-    faults: FormErrors,
+    errors: FormErrors,
     /// The fields that another user has changed in the meantime, with their stored values.
     conflicts: Vec<(String, String)>,
     /// Whether the client does not exist.
@@ -106,16 +107,16 @@ impl EditableClient {
                 FieldChange::Unchanged => {}
                 FieldChange::Updated(typed) => {
                     if setting.write(&typed, &mut changed, &self.fields, self.profile).is_none() {
-                        form_error.faults.push(id, lang.text(setting.parse_error_key()));
+                        form_error.errors.push(id, lang.text(setting.parse_error_key()));
                     }
                 }
                 FieldChange::Conflict(theirs) => {
-                    form_error.faults.push(id.clone(), lang.with("field-clash", "theirs", theirs.as_str()));
+                    form_error.errors.push(id.clone(), lang.with("field-clash", "theirs", theirs.as_str()));
                     form_error.conflicts.push((id, theirs));
                 }
             }
         }
-        if form_error.faults.is_empty() { Ok(changed) } else { Err(form_error) }
+        if form_error.errors.is_empty() { Ok(changed) } else { Err(form_error) }
     }
 
     /// Converts a domain error to a form error on the field that caused it.
@@ -134,17 +135,20 @@ impl EditableClient {
             _ => lang.with("client-form-wrong", "what", invalid.to_string()),
         };
         ClientFormError {
-            faults: FormErrors::single(field.unwrap_or_else(|| FORM.to_owned()), message),
+            errors: FormErrors::single(field.unwrap_or_else(|| FORM.to_owned()), message),
             ..ClientFormError::default()
         }
     }
 }
 
 /// `GET /applications/{id}/change`.
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let section = SettingsSection::from_name(visitor.query_param(PART));
-    render(&visitor, &path_client_id(&visitor)?, section, &ClientFormError::default()).await
+    render(&visitor, &path_client_id(&visitor, &path)?, section, &ClientFormError::default()).await
 }
 
 async fn render(
@@ -153,7 +157,7 @@ async fn render(
     section: SettingsSection,
     form_error: &ClientFormError,
 ) -> Result<Response, PageError> {
-    let status = if form_error.faults.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
+    let status = if form_error.errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     let template = visitor.read(|view| build_page(visitor, view, id, section, form_error)).await?;
     Ok(page::render_console(status, &template.ok_or_else(|| not_found_error(visitor))?))
 }
@@ -180,7 +184,7 @@ fn build_page(
         input
     };
     let is_scope = |setting: &&ClientSetting| matches!(setting.of, SettingTarget::Scope(_));
-    let shell = PageLayout { failed: !form_error.faults.is_empty(), ..visitor.shell(view, MenuSection::Applications)? };
+    let shell = PageLayout { failed: !form_error.errors.is_empty(), ..visitor.shell(view, MenuSection::Applications)? };
     let others = SettingsSection::OTHERS
         .into_iter()
         .filter(|_| section == SettingsSection::General && editable.client.row.saml.is_none());
@@ -199,14 +203,17 @@ fn build_page(
         learns: editable.first.iter().filter(is_scope).map(input).collect(),
         more: editable.more.iter().map(input).collect(),
         others: others.map(other).collect(),
-        faults: form_error.faults.clone(),
+        errors: form_error.errors.clone(),
     }))
 }
 
 /// `POST /applications/{id}/change`.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
     let section = SettingsSection::from_name(visitor.form().get(PART).unwrap_or_default());
     if visitor.is_redisplay() {
         return render(&visitor, &id, section, &ClientFormError::default()).await;
@@ -225,7 +232,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             Err(error) => {
                 let message = lang.with("client-form-wrong", "what", error.to_string());
                 return reject(ClientFormError {
-                    faults: FormErrors::single(FORM, message),
+                    errors: FormErrors::single(FORM, message),
                     ..ClientFormError::default()
                 });
             }

@@ -190,7 +190,7 @@ impl ClientProbe<'_> {
         let scopes = client.row.scopes().unwrap();
         let client_text =
             ClientSummary::new(Lang::En, &CustomScopeDescriptions::default(), &realm.row, &client, &scopes).unwrap();
-        let links: Vec<String> = client_text.links.into_iter().map(|link| link.words + &link.href).collect();
+        let links: Vec<String> = client_text.links.into_iter().map(|link| link.text + &link.href).collect();
         facts.insert("name", client.row.client_name.clone());
         facts.insert("about", format!("{links:?} {:?}", client_text.contacts.map(|contacts| contacts.0)));
         let grants = SupportedGrant::ALL.map(|served| {

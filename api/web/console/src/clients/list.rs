@@ -25,7 +25,7 @@ use super::kind::ClientKind;
 use super::search::{ClientFilter, ClientMatch, search_clients};
 
 #[derive(Template)]
-#[template(path = "applications.html")]
+#[template(path = "clients.html")]
 struct ClientListPage {
     shell: PageLayout,
     /// The number of matching clients, as a sentence.
@@ -128,7 +128,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         any,
         makes: can_create,
         paging: if page_rows.is_empty() { paging } else { paging.with_csv(call) },
-        lines: page_rows.into_iter().map(|found| found.shown).collect(),
+        lines: page_rows.into_iter().map(|found| found.item).collect(),
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }
@@ -178,6 +178,6 @@ async fn download_csv(
         "created_at",
         "last_used",
     ]);
-    let text: String = std::iter::once(head).chain(rows.into_iter().map(|found| found.shown)).collect();
+    let text: String = std::iter::once(head).chain(rows.into_iter().map(|found| found.item)).collect();
     Ok(csv::download("applications", Body::from(text)))
 }

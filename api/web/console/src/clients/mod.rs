@@ -22,7 +22,6 @@ mod effects_test;
 #[cfg(test)]
 mod tests;
 
-use askama::filters::Safe;
 use raft_store_core::{AbortError, Read, StoredRecord, View};
 use url::form_urlencoded::byte_serialize;
 use woad_http::page::PageErrorKind;
@@ -33,9 +32,12 @@ use woad_identity::client::Clients;
 use woad_identity::consent::{ClientUserCount, MAX_COUNTED_USERS};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary;
+use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::html::plain;
 use woad_ui::i18n::Lang;
+
+use crate::path::IdPath;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
@@ -65,8 +67,8 @@ pub(crate) fn href(id: &ClientId, suffix: &str) -> String {
 }
 
 /// Parses the client ID from the path.
-fn path_client_id(visitor: &AuthenticatedRequest) -> Result<ClientId, PageError> {
-    ClientId::parse(visitor.path_param(0)).map_err(|_| not_found_error(visitor))
+fn path_client_id(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<ClientId, PageError> {
+    ClientId::parse(&path.id).map_err(|_| not_found_error(visitor))
 }
 
 /// Returns the error for a client that does not exist.
@@ -97,10 +99,25 @@ impl ClientImpact {
         format!("{:?}", self.users)
     }
 
-    /// Returns the text of the confirmation page: the affected users, then the action's effect.
-    fn paragraphs(&self, lang: Lang, effect: String) -> Vec<Safe<String>> {
-        let all = [format_user_count(lang, self.users), effect];
-        all.iter().filter(|message| !message.is_empty()).map(|message| plain(message)).collect()
+    /// Builds the confirmation page for the action at `suffix`: the affected users, then the action's effect. The last
+    /// argument holds the message keys.
+    fn build_prompt(
+        &self,
+        lang: Lang,
+        id: &ClientId,
+        suffix: &str,
+        [title, effect, submit]: [&'static str; 3],
+    ) -> ConfirmationPrompt {
+        let paragraphs = [format_user_count(lang, self.users), lang.text(effect)];
+        ConfirmationPrompt {
+            title: lang.with(title, "name", self.name.as_str()),
+            text: paragraphs.iter().filter(|message| !message.is_empty()).map(|message| plain(message)).collect(),
+            submit: lang.text(submit),
+            action: href(id, suffix),
+            sure: self.confirmation_token(),
+            back: href(id, ""),
+            ..ConfirmationPrompt::default()
+        }
     }
 
     fn load(visitor: &AuthenticatedRequest, view: &View<'_>, id: &ClientId) -> Result<Option<Self>, AbortError> {

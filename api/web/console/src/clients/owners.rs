@@ -2,8 +2,8 @@
 
 use axum::response::Response;
 use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::client::registration::{self, MAX_CLIENTS_PER_USER, MAX_OWNERS, OwnerError};
 use woad_identity::text::trim;
@@ -14,6 +14,7 @@ use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 
 use super::{href, not_found_error, path_client_id};
+use crate::path::IdPath;
 
 /// The form field with a username or an email address.
 const USER: &str = "person";
@@ -44,9 +45,12 @@ fn display_name(user: &StoredRecord<Users>) -> String {
 }
 
 /// Adds, removes or restores an owner.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id, form) = (visitor.lang(), path_client_id(&visitor)?, visitor.form());
+    let (lang, id, form) = (visitor.lang(), path_client_id(&visitor, &path)?, visitor.form());
     let (back, action_url) = (href(&id, ""), href(&id, "/owners"));
     let by_id = |field: &str| form.get(field).and_then(|id| UserId::parse(id).ok());
     if let Some(user) = by_id(REMOVE) {

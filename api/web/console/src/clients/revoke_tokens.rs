@@ -1,32 +1,28 @@
 //! `POST /applications/{id}/end-tokens`: revokes all tokens issued to a client.
 
 use axum::response::Response;
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::client;
 use woad_ui::authenticated_request::AuthenticatedRequest;
-use woad_ui::confirmation::ConfirmationPrompt;
 use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::menu::MenuSection;
 
 use super::{href, load_impact, not_found_error, path_client_id};
+use crate::path::IdPath;
 
 /// Revokes the client's tokens after confirmation.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
     let impact = load_impact(&visitor, &id).await?;
     if !visitor.has_confirmed(&impact.confirmation_token()) {
-        let prompt = ConfirmationPrompt {
-            title: lang.with("applications-end-tokens-title", "name", impact.name.as_str()),
-            words: impact.paragraphs(lang, lang.text("applications-end-tokens-words")),
-            submit: lang.text("applications-end-tokens"),
-            action: href(&id, "/end-tokens"),
-            sure: impact.confirmation_token(),
-            back: href(&id, ""),
-            ..ConfirmationPrompt::default()
-        };
+        let keys = ["applications-end-tokens-title", "applications-end-tokens-words", "applications-end-tokens"];
+        let prompt = impact.build_prompt(lang, &id, "/end-tokens", keys);
         return visitor.render_confirmation(MenuSection::Applications, prompt).await;
     }
     let result = visitor.transact(|tx| client::revoke_tokens(tx, visitor.realm(), &id, &visitor.caller)).await?;

@@ -1,6 +1,6 @@
 //! Searches clients by text and filter, ordered by name. A realm has at most a few thousand.
 
-use raft_store_core::{AbortError, Read as _, StoredRecord, View};
+use raft_store_core::{AbortError, DAY_MS, Read as _, StoredRecord, View};
 use woad_http::scan_table;
 use woad_identity::ClientId;
 use woad_identity::access::{Permission, ReadAccess};
@@ -10,7 +10,6 @@ use woad_ui::error::PageError;
 
 /// The maximum number of clients scanned. Every record is read.
 const MAX_SCANNED: usize = 50_000;
-const DAY_MS: u64 = 24 * 3600 * 1000;
 /// The number of days after which a client counts as unused.
 pub(super) const UNUSED_DAYS: u64 = 90;
 
@@ -60,7 +59,7 @@ pub(crate) struct ClientMatch<T> {
     /// The lower-case name and the ID.
     pub(crate) place: (String, ClientId),
     /// The data to display for the client.
-    pub(crate) shown: T,
+    pub(crate) item: T,
 }
 
 /// Returns all clients whose name, ID or one of whose URLs contains `text`, each mapped by `to_item`. Returns `None` if
@@ -83,7 +82,7 @@ pub(crate) async fn search_clients<T: Send>(
                 return Ok(None);
             }
             let item = to_item(&client)?;
-            Ok(Some(ClientMatch { place: (client.row.client_name.to_lowercase(), client.key.1), shown: item }))
+            Ok(Some(ClientMatch { place: (client.row.client_name.to_lowercase(), client.key.1), item }))
         };
     let (services, request) = (&visitor.page.services, visitor.page.call.context.store_request());
     let principal = (visitor.realm(), &visitor.caller, Permission::ReadClients);

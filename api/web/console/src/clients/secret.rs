@@ -3,8 +3,8 @@
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::AbortError;
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::ClientId;
 use woad_identity::client::{self, ClientOperationError, ClientSecret, RevocationScope};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -19,6 +19,7 @@ use woad_ui::{client_summary, page};
 
 use super::{find_client, href, not_found_error, path_client_id};
 use crate::client_form::ClientCredentialsPage;
+use crate::path::IdPath;
 
 /// The checkbox that also revokes all of the client's tokens.
 const LEAKED: &str = "leaked";
@@ -36,9 +37,12 @@ fn load_name_and_secret_time(
 }
 
 /// Replaces the client's secret after confirmation.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
     let found = visitor.read(|view| load_name_and_secret_time(&visitor, view, &id)).await?;
     let (name, confirmation) = found.ok_or_else(|| not_found_error(&visitor))?;
     if !visitor.has_confirmed(&confirmation) {
@@ -49,7 +53,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         };
         let prompt = ConfirmationPrompt {
             title: lang.with("applications-secret-title", "name", name.as_str()),
-            words: vec![plain(&lang.text("applications-secret-words"))],
+            text: vec![plain(&lang.text("applications-secret-words"))],
             inputs: vec![leaked],
             submit: lang.text("applications-secret-submit"),
             action: href(&id, "/secret"),
@@ -82,7 +86,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         id: id.to_string(),
         secret: Some(secret),
         issuer: visitor.page.call.realm.row.issuer.clone(),
-        onwards: href(&id, ""),
+        next: href(&id, ""),
     };
     Ok(page::render_console(StatusCode::OK, &credentials))
 }

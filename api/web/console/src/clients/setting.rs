@@ -130,7 +130,7 @@ impl ClientSetting {
             }
             Field(name) => match (self.kind, fields.get(name)) {
                 (Duration, Some(value)) => {
-                    format_duration(value.as_u64().and_then(|it| u32::try_from(it).ok()).unwrap_or_default())
+                    format_duration(value.as_u64().and_then(|value| u32::try_from(value).ok()).unwrap_or_default())
                 }
                 (_, Some(Value::String(text))) => text.clone(),
                 (_, Some(Value::Bool(is_set))) => checkbox_value(*is_set),

@@ -4,15 +4,15 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, StoredRecord, View};
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::access::{Permission, ReadAccess, can_manage_client};
 use woad_identity::client::registration::MAX_OWNERS;
 use woad_identity::client::{Clients, GrantType};
 use woad_identity::consent::ClientUserCount;
 use woad_identity::discovery::endpoint_url;
 use woad_identity::saml_idp::METADATA_PATH;
-use woad_identity::user::Users as People;
+use woad_identity::user::Users;
 use woad_identity::{ClientId, UserId, access};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::client_summary::{self, ClientSummary};
@@ -26,10 +26,11 @@ use woad_ui::time_format::{self, FormattedTime};
 
 use super::kind::ClientKind;
 use super::{format_user_count, href, not_found_error, path_client_id};
+use crate::path::IdPath;
 
 #[derive(Template)]
 #[expect(clippy::struct_excessive_bools, reason = "each flag shows or hides a part of the page")]
-#[template(path = "application_page.html")]
+#[template(path = "client.html")]
 struct ClientPage {
     shell: PageLayout,
     csrf: String,
@@ -48,7 +49,7 @@ struct ClientPage {
     registered: bool,
     /// The day the client will be deleted unless it is used before then.
     ends: Option<FormattedTime>,
-    words: ClientSummary,
+    summary: ClientSummary,
     id: String,
     /// The other clients whose roles this client receives.
     role_audiences: String,
@@ -80,7 +81,7 @@ struct OwnerView {
 }
 
 impl OwnerView {
-    fn new(id: UserId, user: Option<&StoredRecord<People>>, can_read_users: bool, blocks_scopes: bool) -> Self {
+    fn new(id: UserId, user: Option<&StoredRecord<Users>>, can_read_users: bool, blocks_scopes: bool) -> Self {
         let name = user.map(|user| match user.row.display_name.as_str() {
             "" => user.row.user_name.clone(),
             name => name.to_owned(),
@@ -91,9 +92,12 @@ impl OwnerView {
 }
 
 /// Renders a client's page.
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let id = path_client_id(&visitor)?;
+    let id = path_client_id(&visitor, &path)?;
     let template = visitor.read(|view| build_page(&visitor, view, &id)).await?;
     Ok(page::render_console(StatusCode::OK, &template.ok_or_else(|| not_found_error(&visitor))?))
 }
@@ -130,7 +134,7 @@ fn build_page(
         approved: row.approved_for_everybody,
         registered: row.dynamically_registered,
         ends: registration.filter(|row| row.ends_ms != 0).map(|row| time_format::format_date(lang, row.ends_ms)),
-        words: describe_client(lang, &scope_descriptions, visitor, &client)?,
+        summary: describe_client(lang, &scope_descriptions, visitor, &client)?,
         id: id.to_string(),
         role_audiences: if row.has_all_role_audiences() {
             lang.text("consent-any-application")

@@ -206,9 +206,9 @@ async fn suspension_shows_affected_users_and_can_be_undone() {
     assert!(load_client(&fixture, "sky").active);
     let result = ada.submit_form_to(SKY, &prompt, &format!("{SKY}/status"), &[]).await;
     assert!(!load_client(&fixture, "sky").active);
-    let told = ada.get(result.location()).await;
-    assert!(told.contains_text("Sky viewer is suspended."));
-    ada.submit_form_to(SKY, &told, &format!("{SKY}/status"), &[]).await;
+    let response = ada.get(result.location()).await;
+    assert!(response.contains_text("Sky viewer is suspended."));
+    ada.submit_form_to(SKY, &response, &format!("{SKY}/status"), &[]).await;
     assert!(load_client(&fixture, "sky").active);
 }
 
@@ -247,14 +247,14 @@ async fn owners_are_added_by_username_or_email() {
         let page = ada.get(SKY).await;
         let result = ada.submit_form_to(SKY, &page, &at, &[("person", text)]).await;
         assert_eq!(owners(), [MIRA], "{text}");
-        let told = ada.get(result.location()).await;
-        assert!(told.contains_text("Mira looks after it now."));
-        ada.submit_form_to(SKY, &told, &at, &[]).await;
+        let response = ada.get(result.location()).await;
+        assert!(response.contains_text("Mira looks after it now."));
+        ada.submit_form_to(SKY, &response, &at, &[]).await;
         assert_eq!(owners(), [], "undone");
     }
     let page = ada.get(SKY).await;
-    let nobody = ada.submit_form_to(SKY, &page, &at, &[("person", "nobody")]).await;
-    assert!(ada.get(nobody.location()).await.contains_text("Nobody has the user name or e-mail address “nobody”."));
+    let unknown = ada.submit_form_to(SKY, &page, &at, &[("person", "nobody")]).await;
+    assert!(ada.get(unknown.location()).await.contains_text("Nobody has the user name or e-mail address “nobody”."));
 }
 
 #[tokio::test]

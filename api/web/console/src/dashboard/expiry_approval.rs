@@ -34,7 +34,7 @@ const MAX_BATCHES: usize = 40;
 const MAX_LISTED: usize = 100;
 
 #[derive(Template)]
-#[template(path = "overview_ends.html")]
+#[template(path = "expiry_approval.html")]
 struct ExpiryApprovalPage {
     shell: PageLayout,
     csrf: String,
@@ -53,8 +53,8 @@ struct PendingExpiryRow {
     name: String,
     href: String,
     /// The pending action. `why` is its cause.
-    what: String,
-    why: String,
+    action: String,
+    reason: String,
     /// The form value and the label of the button that exempts it.
     keep: (String, String),
 }
@@ -68,12 +68,12 @@ impl PendingExpiryRow {
         let name = if entry.name.is_empty() { entry.subject.to_string() } else { entry.name.clone() };
         Self {
             href,
-            what: lang.text(if entry.stage == ExpiryStage::PendingRemoval {
+            action: lang.text(if entry.stage == ExpiryStage::PendingRemoval {
                 "overview-removed"
             } else {
                 "overview-suspended"
             }),
-            why: lang.text(if entry.cause == ExpiryCause::Unused { "overview-unused" } else { "overview-ended" }),
+            reason: lang.text(if entry.cause == ExpiryCause::Unused { "overview-unused" } else { "overview-ended" }),
             keep: (value, lang.with("overview-keep", "name", name.as_str())),
             name,
         }

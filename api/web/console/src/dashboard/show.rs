@@ -28,7 +28,7 @@ const MAX_CHANGES: usize = 6;
 const RELATIVE_TIME_MS: u64 = 36 * 3_600_000;
 
 #[derive(Template)]
-#[template(path = "overview.html")]
+#[template(path = "dashboard.html")]
 struct DashboardPage {
     shell: PageLayout,
     title: String,
@@ -41,7 +41,7 @@ struct DashboardPage {
 
 /// A recent change.
 struct ChangeRow {
-    what: Safe<String>,
+    description: Safe<String>,
     by: Safe<String>,
     when: FormattedTime,
 }
@@ -68,9 +68,9 @@ fn load_dashboard(view: &View<'_>, visitor: &AuthenticatedRequest) -> Result<Das
     let mut tasks = tasks::pending_decisions(view, visitor)?;
     tasks.extend(tasks::administrator_tasks(view, visitor)?);
     let changes = recent_changes(view, visitor, MAX_CHANGES)?.into_iter().map(|line| ChangeRow {
-        what: line.what,
+        description: line.description,
         by: line.by,
-        when: FormattedTime { words: format_relative_time(lang, now, line.at_ms), ..line.when },
+        when: FormattedTime { text: format_relative_time(lang, now, line.at_ms), ..line.when },
     });
     Ok(DashboardData {
         shell: visitor.shell(view, MenuSection::Overview)?,
@@ -90,7 +90,7 @@ fn load_dashboard(view: &View<'_>, visitor: &AuthenticatedRequest) -> Result<Das
 fn format_relative_time(lang: Lang, now: u64, at: u64) -> String {
     let elapsed = now.saturating_sub(at);
     if elapsed > RELATIVE_TIME_MS {
-        time_format::format_date(lang, at).words
+        time_format::format_date(lang, at).text
     } else {
         lang.with("overview-ago", "span", time_format::format_duration(lang, elapsed / 1000))
     }

@@ -17,7 +17,7 @@ pub(super) struct StatView {
     /// The formatted total.
     pub(super) number: String,
     /// The description, with a comparison to the previous two weeks.
-    pub(super) words: String,
+    pub(super) text: String,
     /// The sparkline's points, in SVG syntax.
     pub(super) points: String,
 }
@@ -43,7 +43,7 @@ pub(super) fn build(lang: Lang, usage: &UsageStats, user_count: Option<usize>) -
         };
         StatView {
             number: lang.format_number(usize::try_from(series.total).unwrap_or(usize::MAX)),
-            words: message,
+            text: message,
             points: sparkline_points(&series.days),
         }
     };

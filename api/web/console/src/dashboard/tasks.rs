@@ -25,7 +25,7 @@ const RECENT_LOGIN_MS: u64 = 7 * 86_400_000;
 /// A pending task on the dashboard.
 pub(super) struct AdminTask {
     /// The task's summary.
-    pub(super) words: String,
+    pub(super) text: String,
     /// Further details; may be empty.
     pub(super) detail: String,
     /// The URL and label of the button; `None` if the task cannot be resolved in the console.
@@ -34,7 +34,7 @@ pub(super) struct AdminTask {
 
 impl AdminTask {
     fn new(message: String, detail: String, href: &str, button: String) -> Self {
-        Self { words: message, detail, button: Some((href.to_owned(), button)) }
+        Self { text: message, detail, button: Some((href.to_owned(), button)) }
     }
 }
 
@@ -104,7 +104,7 @@ pub(super) fn administrator_tasks(
     }
     if outbox::is_email_stuck(view)? {
         let button = support::contact_href(&realm.row).map(|href| (href, lang.text("overview-ask")));
-        tasks.push(AdminTask { words: lang.text("overview-mail"), detail: lang.text("overview-mail-detail"), button });
+        tasks.push(AdminTask { text: lang.text("overview-mail"), detail: lang.text("overview-mail-detail"), button });
     }
     for source in woad_identity_sources::list_source_views(view, realm, &visitor.caller)? {
         let (href, detail) =

@@ -2,7 +2,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prometheus::Registry;
-use raft_store_core::{Read as _, Timestamp};
+use raft_store_core::{DAY_MS, Read as _, Timestamp};
 use woad_enrolment::{group_request, lifecycle};
 use woad_http::{ClusterHealthProvider, ClusterHealthSummary, Metrics, Services};
 use woad_identity::group::{self, NewGroup};
@@ -20,7 +20,6 @@ use woad_ui::i18n::Lang;
 use super::health;
 use crate::testing::{BEN, ConsoleFixture, MIRA, PageExt, vo};
 
-const DAY_MS: u64 = 86_400_000;
 const CLEO: UserId = UserId([0xc1; 16]);
 
 #[tokio::test]
@@ -161,7 +160,7 @@ async fn user_who_signs_in_on_several_days_is_counted_once() {
     let (sign_ins, users) = (found.sign_ins.unwrap(), found.users.unwrap());
     assert_eq!((sign_ins.total, &sign_ins.days[WINDOW_DAYS - 3..]), (6, &[3, 1, 2][..]));
     assert_eq!((users.total, &users.days[WINDOW_DAYS - 3..]), (2, &[2, 1, 2][..]));
-    assert_eq!(users.previous_total, None, "nobody counted then");
+    assert_eq!(users.previous_total, None, "there is no earlier count");
 }
 
 /// Expires the accounts of Mira and Ben, so that they are due for suspension today.

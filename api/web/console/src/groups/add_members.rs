@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use axum::response::Response;
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::UserId;
 use woad_identity::access::Permission;
 use woad_identity::text::{to_single_line, trim};
@@ -19,6 +19,7 @@ use woad_ui::input::{FormInput, InputKind};
 use super::GroupContext;
 use super::member_actions::{ENDS, MemberAction, apply_to_all};
 use super::user_lookup::{self, UserMatch};
+use crate::path::IdPath;
 
 /// The form field with names and email addresses, one per line.
 const USERS: &str = "lines-people";
@@ -105,9 +106,9 @@ async fn render(
         .map(|(parent_note, _)| lang.with("group-page-add-above", "group", parent_note));
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-add-title", "group", context.row.name.as_str()),
-        words: parent_note.iter().map(|message| plain(message)).collect(),
+        text: parent_note.iter().map(|message| plain(message)).collect(),
         inputs: [users.with_submitted(form)].into_iter().chain(prompts).chain([ends.with_submitted(form)]).collect(),
-        faults: errors,
+        errors,
         submit: lang.text("group-page-add-submit"),
         action: format!("{}/add", context.href()),
         back: context.href(),
@@ -117,16 +118,22 @@ async fn render(
 }
 
 /// `GET /groups/{id}/add`.
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, Permission::ManageGroup).await?;
+    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
     render(&visitor, &context, Vec::new(), FormErrors::empty()).await
 }
 
 /// `POST /groups/{id}/add`. No user is added until every name is resolved.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, Permission::ManageGroup).await?;
+    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
     if visitor.is_redisplay() {
         return render(&visitor, &context, Vec::new(), FormErrors::empty()).await;
     }

@@ -50,7 +50,7 @@ async fn render(visitor: &AuthenticatedRequest, scope: &GroupScope, errors: Form
     let prompt = ConfirmationPrompt {
         title: lang.text("tree-new-title"),
         inputs,
-        faults: errors,
+        errors,
         submit: lang.text("tree-new-submit"),
         action: "/groups/new".to_owned(),
         fields: vec![(ID.to_owned(), id.to_string())],

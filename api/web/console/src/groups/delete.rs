@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use askama::filters::Safe;
 use axum::response::Response;
 use raft_store_core::{PermissionDenial, TxDecision};
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
 use woad_identity::group::delete_with_members;
@@ -22,6 +22,7 @@ use woad_ui::menu::MenuSection;
 
 use super::members::MAX_SMALL_GROUP;
 use super::{GroupContext, href};
+use crate::path::IdPath;
 use crate::referrers::DeletionNotice;
 
 /// The maximum number of subgroups deleted together with a group.
@@ -87,9 +88,12 @@ impl DeletionImpact {
 }
 
 /// `POST /groups/{id}/delete`.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, Permission::ManageGroup).await?;
+    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
     let (lang, impact) = (visitor.lang(), DeletionImpact::load(&visitor, &context).await?);
     if impact.below.len() > MAX_SUBGROUPS {
         return visitor
@@ -102,14 +106,14 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let targets: Vec<ReferenceTarget> =
         impact.below.iter().copied().chain([context.id]).map(ReferenceTarget::Group).collect();
     let notice = DeletionNotice::read(&visitor, Permission::ManageGroup(context.id), &targets).await?;
-    if let Some(error) = notice.refusal {
+    if let Some(error) = notice.error {
         return visitor.redirect_with_outcome(&context.href(), FlashMessage::failure(error)).await;
     }
     let confirmation = impact.confirmation_token();
     if visitor.is_redisplay() || !visitor.has_confirmed(&confirmation) {
         let prompt = ConfirmationPrompt {
             title: lang.with("group-page-delete-title", "group", context.full_name.as_str()),
-            words: impact.paragraphs(lang).into_iter().chain(notice.cascade.as_deref().map(plain)).collect(),
+            text: impact.paragraphs(lang).into_iter().chain(notice.cascade.as_deref().map(plain)).collect(),
             submit: lang.with("group-page-delete", "group", context.row.name.as_str()),
             action: format!("{}/delete", context.href()),
             sure: confirmation,

@@ -5,8 +5,8 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, Read as _, StoredRecord, View};
 use woad_enrolment::group_request::{display_name, list_pending};
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::GroupId;
 use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::group::Memberships;
@@ -26,6 +26,7 @@ use super::member_actions::{ENDS, USER_PREFIX, return_url};
 use super::members::{self, MAX_SMALL_GROUP, MemberBatch, MemberQuery};
 use super::tree::level_href;
 use super::{AncestorLink, GroupContext, href, load_ancestors};
+use crate::path::IdPath;
 
 /// The maximum number of subgroups listed on the page.
 const MAX_LISTED_SUBGROUPS: usize = 20;
@@ -63,8 +64,8 @@ struct GroupPage {
     /// The URL and count of all subgroups, if not all are listed.
     all_below: Option<(String, String)>,
     labels: Vec<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
 }
 
 impl GroupPage {
@@ -103,17 +104,17 @@ struct MemberRow {
 /// The errors to show on the page after a rejected form.
 #[derive(Default)]
 pub(super) struct GroupFormErrors {
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
 }
 
 impl GroupFormErrors {
     pub(super) fn general(message: String) -> Self {
-        Self { refusal: Some(message), ..Self::default() }
+        Self { error: Some(message), ..Self::default() }
     }
 
     pub(super) fn for_field(field: &'static str, message: String) -> Self {
-        Self { faults: FormErrors::single(field, message), ..Self::default() }
+        Self { errors: FormErrors::single(field, message), ..Self::default() }
     }
 }
 
@@ -220,7 +221,7 @@ pub(super) async fn render(
         ))
     });
     let (shell, ancestors, permissions, waiting, managers) = frame.await?;
-    let failed = form_errors.refusal.is_some() || !form_errors.faults.is_empty();
+    let failed = form_errors.error.is_some() || !form_errors.errors.is_empty();
     let filter = |only: &str, key: &str| {
         (urls::with_parameters(call, &[("only", only)]), lang.text(key), soon != only.is_empty())
     };
@@ -260,17 +261,20 @@ pub(super) async fn render(
             .then(|| (level_href(context.id), lang.format_count("group-page-all-below", all_below))),
         below,
         labels: context.row.labels.iter().map(format_label).collect(),
-        refusal: form_errors.refusal,
-        faults: form_errors.faults,
+        error: form_errors.error,
+        errors: form_errors.errors,
     };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
 
 /// `GET /groups/{id}`. The `search` parameter matches members' names and email addresses; `only=soon` selects
 /// memberships that expire soon.
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, Permission::ReadGroup).await?;
+    let context = GroupContext::load(&visitor, &path, Permission::ReadGroup).await?;
     if visitor.query_param("as") == "csv" {
         return Ok(members::download(visitor, context));
     }

@@ -3,7 +3,7 @@
 use axum::response::Response;
 use raft_store_core::TxDecision;
 use woad_http::page::PageCall;
-use woad_http::{Form, Services};
+use woad_http::{Form, Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::group::{Group, GroupPatch, UpdateGroupError, update};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -16,6 +16,7 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::{FormInput, InputKind};
 
 use super::{GroupContext, with_undo_fields};
+use crate::path::IdPath;
 use crate::referrers::name_error_key;
 
 pub(super) const NAME: &str = "name";
@@ -114,7 +115,7 @@ async fn render(
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-change-title", "group", context.row.name.as_str()),
         inputs,
-        faults: errors,
+        errors,
         submit: lang.text("group-page-save"),
         action: format!("{}/change", context.href()),
         back: context.href(),
@@ -124,16 +125,22 @@ async fn render(
 }
 
 /// `GET /groups/{id}/change`.
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, Permission::ManageGroup).await?;
+    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
     render(&visitor, &context, None).await
 }
 
 /// `POST /groups/{id}/change`.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, Permission::ManageGroup).await?;
+    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
     if visitor.is_redisplay() {
         return render(&visitor, &context, None).await;
     }

@@ -3,8 +3,8 @@
 
 use axum::response::Response;
 use raft_store_core::TxDecision;
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::group::{GroupPatch, update};
 use woad_identity::text::trim;
@@ -19,6 +19,7 @@ use woad_ui::html::plain;
 use woad_ui::input::{FormInput, InputKind};
 
 use super::{GroupContext, with_undo_fields};
+use crate::path::IdPath;
 
 const LABELS: &str = "lines-labels";
 const PREVIOUS_LABELS: &str = "was-lines-labels";
@@ -74,9 +75,9 @@ async fn render(
     };
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-labels-title", "group", context.row.name.as_str()),
-        words: vec![plain(&lang.text("group-page-labels-words"))],
+        text: vec![plain(&lang.text("group-page-labels-words"))],
         inputs: vec![labels],
-        faults: errors,
+        errors,
         submit: lang.text("group-page-save"),
         action: format!("{}/labels", context.href()),
         back: context.href(),
@@ -86,16 +87,22 @@ async fn render(
 }
 
 /// `GET /groups/{id}/labels`.
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, |_| Permission::Administer).await?;
+    let context = GroupContext::load(&visitor, &path, |_| Permission::Administer).await?;
     render(&visitor, &context, None).await
 }
 
 /// `POST /groups/{id}/labels`.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, |_| Permission::Administer).await?;
+    let context = GroupContext::load(&visitor, &path, |_| Permission::Administer).await?;
     if visitor.is_redisplay() {
         return render(&visitor, &context, None).await;
     }

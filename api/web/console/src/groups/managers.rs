@@ -3,8 +3,8 @@
 use axum::response::Response;
 use raft_store_core::{AbortError, Read, TxDecision};
 use woad_enrolment::group_request::display_name;
-use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::role::{self, Role, RoleError, RoleHolder};
 use woad_identity::text::trim;
@@ -21,6 +21,7 @@ use woad_ui::time_format::{self, FormattedTime};
 
 use super::user_lookup::{self, UserMatch};
 use super::{GroupContext, with_undo_fields};
+use crate::path::IdPath;
 
 /// The form field for a name or an email address.
 const USER_QUERY: &str = "who";
@@ -108,9 +109,9 @@ async fn render(
     };
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-manager-title", "group", context.row.name.as_str()),
-        words: vec![plain(&lang.text("group-page-manager-words"))],
+        text: vec![plain(&lang.text("group-page-manager-words"))],
         inputs: [user_input.with_submitted(visitor.form())].into_iter().chain(choice).collect(),
-        faults: errors,
+        errors,
         submit: lang.text("group-page-manager-submit"),
         action: format!("{}/managers", context.href()),
         back: context.href(),
@@ -120,9 +121,12 @@ async fn render(
 }
 
 /// `GET /groups/{id}/managers`.
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, |_| Permission::Administer).await?;
+    let context = GroupContext::load(&visitor, &path, |_| Permission::Administer).await?;
     render(&visitor, &context, None, FormErrors::empty()).await
 }
 
@@ -173,9 +177,12 @@ fn error_message(lang: Lang, error: RoleError, name: &str) -> String {
 }
 
 /// `POST /groups/{id}/managers`: adds a manager, or removes one with `act=remove`.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, |_| Permission::Administer).await?;
+    let context = GroupContext::load(&visitor, &path, |_| Permission::Administer).await?;
     if visitor.is_redisplay() {
         return render(&visitor, &context, None, FormErrors::empty()).await;
     }

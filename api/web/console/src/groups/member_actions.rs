@@ -5,8 +5,8 @@ use fluent_bundle::FluentArgs;
 use raft_store_core::{PermissionDenial, Read as _, Tx, TxDecision};
 use woad_enrolment::group_request::display_name;
 use woad_enrolment::membership_expiry::{ExtendMembershipError, extend};
-use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::group::{MembershipError, MembershipPeriod, add_member, remove_member};
 use woad_identity::text::{to_single_line, trim};
@@ -25,6 +25,7 @@ use super::detail::{self, GroupFormErrors};
 use super::members::PAGE_SIZE;
 use super::undo::{MembershipPeriods, MembershipUndo, load_memberships, restore_memberships};
 use super::{GroupContext, multiline_outcome};
+use crate::path::IdPath;
 
 /// The prefix of the checkbox names, which is followed by the user ID.
 pub(super) const USER_PREFIX: &str = "person-";
@@ -112,7 +113,7 @@ pub(super) struct MemberActionSummary {
     /// The names of the users who needed no change.
     pub(super) unchanged: Vec<String>,
     /// A message for each user who was skipped.
-    pub(super) refused: Vec<String>,
+    pub(super) rejected: Vec<String>,
     /// The data needed to undo the action.
     pub(super) before: MembershipUndo,
 }
@@ -126,14 +127,14 @@ impl MemberActionSummary {
         changed: &str,
         unchanged: &str,
     ) -> FlashMessage {
-        let good = self.refused.is_empty();
+        let good = self.rejected.is_empty();
         let format_line = |key: &str, name: String| {
             let mut args = FluentArgs::new();
             args.set("name", name);
             args.set("group", context.row.name.as_str());
             lang.format(key, &args)
         };
-        let mut messages = self.refused;
+        let mut messages = self.rejected;
         messages.extend(self.changed.into_iter().map(|name| format_line(changed, name)));
         messages.extend(self.unchanged.into_iter().map(|name| format_line(unchanged, name)));
         let outcome = multiline_outcome(messages, good);
@@ -152,8 +153,8 @@ fn apply(
     action: MemberAction,
 ) -> TxResult<(), SkipReason> {
     let (realm, group, caller) = (visitor.realm(), context.id, &visitor.caller);
-    let add = |tx: &mut Tx<'_>, span| -> TxResult<(), SkipReason> {
-        let result = add_member(tx, realm, user, group, span, Provenance::Administrator, caller)?;
+    let add = |tx: &mut Tx<'_>, period| -> TxResult<(), SkipReason> {
+        let result = add_member(tx, realm, user, group, period, Provenance::Administrator, caller)?;
         Ok(result.map(|result| result.map(drop).map_err(SkipReason::from)))
     };
     let ends_ms = match action {
@@ -222,23 +223,23 @@ pub(super) async fn apply_to_all(
         let reader = visitor.authorize_read(view, Permission::ManageGroup(context.id))?;
         users
             .iter()
-            .map(|person| {
-                Ok(reader.user(*person)?.map(|user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS)))
+            .map(|user_id| {
+                Ok(reader.user(*user_id)?.map(|user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS)))
             })
             .collect()
     });
     let names: Vec<Option<String>> = names.await?;
     let mut all = MemberActionSummary::default();
-    for (person, name) in users.iter().zip(names) {
+    for (user_id, name) in users.iter().zip(names) {
         // A user who has been deleted in the meantime has no name to report.
         let Some(name) = name else { continue };
-        match apply_to_user(visitor, context, *person, action, false).await? {
+        match apply_to_user(visitor, context, *user_id, action, false).await? {
             Ok((before, after)) if before == after => all.unchanged.push(name),
             Ok((before, after)) => {
-                all.before.record(*person, &before, &after);
+                all.before.record(*user_id, &before, &after);
                 all.changed.push(name);
             }
-            Err(reason) => all.refused.push(reason.message(visitor.lang(), name)),
+            Err(reason) => all.rejected.push(reason.message(visitor.lang(), name)),
         }
     }
     Ok(all)
@@ -271,7 +272,7 @@ async fn removal_prompt(
     fields.extend(users.iter().map(|user| (format!("{USER_PREFIX}{user}"), "true".to_owned())));
     Ok(Some(ConfirmationPrompt {
         title: lang.format_count("group-page-remove-title", users.len()),
-        words: vec![plain(&lang.format_count("group-page-remove-below", subgroups))],
+        text: vec![plain(&lang.format_count("group-page-remove-below", subgroups))],
         submit: lang.with("group-page-remove", "group", context.row.name.as_str()),
         action: return_url(&visitor.page.call),
         fields,
@@ -309,9 +310,12 @@ async fn undo_changes(visitor: &AuthenticatedRequest, context: &GroupContext) ->
 }
 
 /// `POST /groups/{id}`.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, Permission::ManageGroup).await?;
+    let context = GroupContext::load(&visitor, &path, Permission::ManageGroup).await?;
     if visitor.is_redisplay() {
         return detail::render(&visitor, &context, GroupFormErrors::default()).await;
     }

@@ -30,6 +30,8 @@ use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::menu::MenuSection;
 
+use crate::path::IdPath;
+
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/groups", tree::show),
@@ -76,9 +78,13 @@ struct GroupContext {
 
 impl GroupContext {
     /// Loads the group named in the path, checking that the caller has the given permission on it.
-    async fn load(visitor: &AuthenticatedRequest, permission: fn(GroupId) -> Permission) -> Result<Self, PageError> {
+    async fn load(
+        visitor: &AuthenticatedRequest,
+        path: &IdPath,
+        permission: fn(GroupId) -> Permission,
+    ) -> Result<Self, PageError> {
         let not_found = || visitor.page.fail(PageErrorKind::NotFound);
-        let id = GroupId::parse(visitor.path_param(0)).map_err(|_| not_found())?;
+        let id = GroupId::parse(&path.id).map_err(|_| not_found())?;
         let found = visitor.read(|view| {
             let reader = visitor.authorize_read(view, permission(id))?;
             let Some(group) = reader.group(id)? else { return Ok(None) };
@@ -134,7 +140,7 @@ pub(crate) fn multiline_outcome(messages: Vec<String>, success: bool) -> FlashMe
     if messages.len() < all {
         messages.push(format!("… +{}", all - messages.len()));
     }
-    FlashMessage { words: messages, good: success, undo: None }
+    FlashMessage { text: messages, good: success, undo: None }
 }
 
 /// Adds an undo button that submits `fields` to an outcome, if the fields fit into a URL.

@@ -2,8 +2,8 @@
 
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::GroupId;
 use woad_identity::access::Permission;
 use woad_identity::group::{MAX_MOVED_MEMBERS, MoveGroupError, set_parent};
@@ -17,6 +17,7 @@ use woad_ui::input::FormInput;
 
 use super::picker::{self, GroupScope, GroupSelection};
 use super::{GroupContext, with_undo_fields};
+use crate::path::IdPath;
 use crate::referrers::name_error_key;
 
 /// The form field for the new parent group.
@@ -40,9 +41,9 @@ async fn render(
     };
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-move-title", "group", context.row.name.as_str()),
-        words: vec![plain(&lang.text("group-page-move-words"))],
+        text: vec![plain(&lang.text("group-page-move-words"))],
         inputs: picker::build_inputs(visitor, parent, &GroupScope::All).await?,
-        faults: errors,
+        errors,
         submit: lang.text("group-page-move"),
         action: form_url(context),
         back: context.href(),
@@ -52,9 +53,12 @@ async fn render(
 }
 
 /// `GET /groups/{id}/move`.
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let context = GroupContext::load(&visitor, |_| Permission::Provision).await?;
+    let context = GroupContext::load(&visitor, &path, |_| Permission::Provision).await?;
     render(&visitor, &context, FormErrors::empty()).await
 }
 
@@ -73,9 +77,12 @@ fn error_key(error: MoveGroupError) -> &'static str {
 }
 
 /// `POST /groups/{id}/move`. Asks for confirmation if the move adds members to other groups.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let context = GroupContext::load(&visitor, |_| Permission::Provision).await?;
+    let context = GroupContext::load(&visitor, &path, |_| Permission::Provision).await?;
     if visitor.is_redisplay() {
         return render(&visitor, &context, FormErrors::empty()).await;
     }
@@ -109,7 +116,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         args.set("group", name.as_str());
         let prompt = ConfirmationPrompt {
             title: lang.with("group-page-move-sure", "group", context.row.name.as_str()),
-            words: vec![plain(&lang.format("group-page-move-joins", &args))],
+            text: vec![plain(&lang.format("group-page-move-joins", &args))],
             submit: lang.text("group-page-move"),
             action: form_url(&context),
             fields: vec![(PARENT.to_owned(), name)],

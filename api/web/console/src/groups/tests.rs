@@ -38,8 +38,8 @@ fn create_groups(fixture: &ConsoleFixture, count: u16, parent: Option<GroupId>) 
 }
 
 fn join_group(fixture: &ConsoleFixture, user: UserId, group: GroupId, ends_ms: u64) {
-    let (span, by) = (Some(MembershipPeriod { starts_ms: 0, ends_ms }), Provenance::Administrator);
-    fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, span, by, &Caller::system()));
+    let (period, by) = (Some(MembershipPeriod { starts_ms: 0, ends_ms }), Provenance::Administrator);
+    fixture.run_operation(|tx| group::add_member(tx, &vo(), user, group, period, by, &Caller::system()));
 }
 
 /// Returns the expiry of each of a user's memberships, by full group name.
@@ -160,7 +160,7 @@ async fn manager_adds_pasted_list_and_gets_result_per_user() {
     let unclear = browser.open_and_submit(&add, &[("lines-people", "ada\r\nzoe\r\nexample.org")]).await;
     assert!(unclear.status == 400 && unclear.contains_text("Nobody here is called: zoe"), "{}", unclear.text);
     assert!(unclear.contains_text("Whom do you mean by “example.org”?"), "{}", unclear.text);
-    assert_eq!(membership_expiries(&fixture, ADA), [], "nobody is added before all is clear");
+    assert_eq!(membership_expiries(&fixture, ADA), [], "no user is added until all names are resolved");
 
     let ben = BEN.to_string();
     let fields = [("lines-people", "ada\r\nexample.org"), ("who-1", &*ben), ("ends", "2027-01-31")];
@@ -229,9 +229,9 @@ fn pages_of_a_large_group_hold_each_member_once() {
     for text in ["", "crew"] {
         let (mut found, mut after) = (Vec::new(), String::new());
         loop {
-            let wanted = MemberQuery { text, soon: false, after: &after, now: 0 };
+            let query = MemberQuery { text, soon: false, after: &after, now: 0 };
             let (rows, next) =
-                fixture.read_as_system(|reader| wanted.find_in_large_group(reader, &lists.for_realm(reader), id(1)));
+                fixture.read_as_system(|reader| query.find_in_large_group(reader, &lists.for_realm(reader), id(1)));
             found.extend(rows.iter().map(|row| row.key.1));
             let Some(next) = next else { break };
             assert_eq!(rows.len(), PAGE_SIZE);
@@ -272,8 +272,8 @@ async fn expiry_changes_for_selected_members() {
     );
 
     let page = browser.get(&atlas).await;
-    let nobody = browser.submit_form_to(&atlas, &page, &atlas, &[("act", "remove")]).await;
-    assert!(nobody.status == 400 && nobody.contains_text("You have chosen nobody"), "{}", nobody.text);
+    let unknown = browser.submit_form_to(&atlas, &page, &atlas, &[("act", "remove")]).await;
+    assert!(unknown.status == 400 && unknown.contains_text("You have chosen nobody"), "{}", unknown.text);
     let file = browser.get(&format!("{atlas}?as=csv")).await;
     let rows = "ben,,,Ben,ben@example.org,atlas,\r\nmira,,,Mira,mira@example.org,atlas,2027-01-31\r\n";
     assert!(file.text.ends_with(rows), "{}", file.text);

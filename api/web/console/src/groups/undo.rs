@@ -126,8 +126,8 @@ pub(crate) fn restore_memberships(
             match previous {
                 None => remove_member(tx, realm, user, group, caller).into_result()?,
                 Some((starts_ms, ends_ms)) => {
-                    let span = Some(MembershipPeriod { starts_ms, ends_ms });
-                    add_member(tx, realm, user, group, span, Provenance::Administrator, caller).into_result()?;
+                    let period = Some(MembershipPeriod { starts_ms, ends_ms });
+                    add_member(tx, realm, user, group, period, Provenance::Administrator, caller).into_result()?;
                 }
             }
         }

@@ -70,7 +70,7 @@ pub(super) fn candidate_input(lang: Lang, id: &str, text: &str, users: &[StoredR
         let identifiers = [Some(user.row.user_name.clone()), email];
         InputChoice {
             value: user.key.1.to_string(),
-            words: display_name(&user.row),
+            text: display_name(&user.row),
             hint: identifiers.into_iter().flatten().collect::<Vec<_>>().join(" · "),
         }
     };

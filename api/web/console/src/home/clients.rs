@@ -18,7 +18,7 @@ pub(super) struct ClientLink {
     pub(super) href: String,
     pub(super) name: String,
     /// The client's description; may be empty.
-    pub(super) words: String,
+    pub(super) text: String,
 }
 
 /// The links of one page.
@@ -38,7 +38,7 @@ fn to_link(client: &StoredRecord<Clients>) -> Option<ClientLink> {
         description.push('…');
     }
     let name = client_summary::display_name(client).to_owned();
-    (is_web && client.row.active).then(|| ClientLink { href: href.to_owned(), name, words: description })
+    (is_web && client.row.active).then(|| ClientLink { href: href.to_owned(), name, text: description })
 }
 
 /// Lists the clients that a user uses, most recent first, and then the organisation's clients by name, starting after

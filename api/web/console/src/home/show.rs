@@ -23,7 +23,7 @@ struct HomePage {
     shell: PageLayout,
     heading: String,
     /// The text below the heading; may be empty.
-    words: String,
+    text: String,
     needs: Vec<UserTask>,
     links: Vec<ClientLink>,
     paging: Pagination,
@@ -40,7 +40,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         if other_tab {
             let (heading, message) = (lang.text("home-tab"), lang.text("home-tab-words"));
             let paging = Pagination::from_cursor(call, None);
-            return Ok(HomePage { shell, heading, words: message, needs: Vec::new(), links: Vec::new(), paging });
+            return Ok(HomePage { shell, heading, text: message, needs: Vec::new(), links: Vec::new(), paging });
         }
         let reader = visitor.authorize_read(view, Permission::ManageSessions(visitor.user_id()))?;
         let found = clients::list_links(reader, visitor.user_id(), after.as_ref())?;
@@ -51,7 +51,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             (count, _) => (lang.with("overview-title", "count", count), String::new()),
         };
         let paging = Pagination::from_cursor(call, found.next.as_ref().map(ClientId::as_str));
-        Ok(HomePage { shell, heading, words: message, needs: tasks, links: found.all, paging })
+        Ok(HomePage { shell, heading, text: message, needs: tasks, links: found.all, paging })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))
 }

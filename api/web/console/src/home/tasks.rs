@@ -14,20 +14,20 @@ use woad_ui::{support, time_format};
 /// A pending task, with a link to complete it.
 pub(super) struct UserTask {
     pub(super) title: String,
-    pub(super) words: String,
+    pub(super) text: String,
     /// The URL and label of the link that completes the task.
-    pub(super) onwards: Option<(String, String)>,
+    pub(super) next: Option<(String, String)>,
 }
 
 impl UserTask {
     fn new(title: String, message: String, (href, button): (&str, String)) -> Self {
-        Self { title, words: message, onwards: Some((href.to_owned(), button)) }
+        Self { title, text: message, next: Some((href.to_owned(), button)) }
     }
 }
 
 /// Formats the last day before the expiry `ends_ms`.
 fn format_last_day(lang: Lang, ends_ms: u64) -> String {
-    time_format::format_date(lang, ends_ms.saturating_sub(1)).words
+    time_format::format_date(lang, ends_ms.saturating_sub(1)).text
 }
 
 /// Lists the caller's pending tasks, most urgent first.
@@ -50,7 +50,7 @@ pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     if user.end_time_ms != 0 && user.end_time_ms <= soon {
         let support_link = support::contact_href(&realm.row).map(|href| (href, lang.text("home-end-go")));
         let title = lang.with("home-end", "day", format_last_day(lang, user.end_time_ms));
-        all.push(UserTask { title, words: lang.text("home-end-words"), onwards: support_link });
+        all.push(UserTask { title, text: lang.text("home-end-words"), next: support_link });
     }
     all.extend(expiring_memberships_task(visitor, reader, soon)?);
     let PendingCounts { registrations, group_requests, claims, .. } =

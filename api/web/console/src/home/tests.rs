@@ -1,5 +1,6 @@
 //! Tests of the start page.
 
+use raft_store_core::DAY_MS;
 use woad_identity::ClientId;
 use woad_identity::client::{ClientPatch, NewClient};
 use woad_identity::group::{MembershipPeriod, NewGroup, add_member, create};
@@ -7,8 +8,6 @@ use woad_identity::user::Provenance;
 use woad_identity::{Caller, GroupId};
 
 use crate::testing::{ConsoleFixture, MIRA, PageExt, vo};
-
-const DAY_MS: u64 = 24 * 3600 * 1000;
 
 fn create_client(fixture: &ConsoleFixture, id: &str, name: &str) {
     let fields = ClientPatch {
@@ -35,8 +34,8 @@ async fn heading_reflects_pending_tasks_and_clients() {
     let new = NewGroup { id: group, name: "atlas".into(), ..NewGroup::default() };
     fixture.run_operation(|tx| create(tx, &vo(), &new, &by));
     let now = fixture.read_as_system(|reader| reader.group(group)).unwrap().row.created_ms;
-    let span = Some(MembershipPeriod { starts_ms: 0, ends_ms: now + 5 * DAY_MS });
-    fixture.run_operation(|tx| add_member(tx, &vo(), MIRA, group, span, Provenance::Administrator, &by));
+    let period = Some(MembershipPeriod { starts_ms: 0, ends_ms: now + 5 * DAY_MS });
+    fixture.run_operation(|tx| add_member(tx, &vo(), MIRA, group, period, Provenance::Administrator, &by));
     let page = mira.get("/home").await;
     assert!(page.contains_text("One thing needs you") && page.contains_text("You leave the group atlas soon"));
     assert!(mira.get("/home?done=tab").await.contains_text("What you typed waits in the other tab."));

@@ -2,8 +2,8 @@
 
 use axum::response::Response;
 use woad_connectors::connection_test;
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::SourceId;
 use woad_identity::access::Permission;
 use woad_identity::opaque::OpaqueToken;
@@ -19,6 +19,7 @@ use woad_ui::page;
 
 use super::show::{ActionOutput, render};
 use super::{LIST_PATH, href, load_source, request_context};
+use crate::path::IdPath;
 use crate::referrers::DeletionNotice;
 
 const ACTION: &str = "act";
@@ -40,7 +41,7 @@ async fn confirm(
             MenuSection::IdentitySources,
             ConfirmationPrompt {
                 title,
-                words: texts,
+                text: texts,
                 submit,
                 action,
                 fields,
@@ -66,9 +67,12 @@ async fn request_sync(
     })
 }
 
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (id, source) = load_source(&visitor).await?;
+    let (id, source) = load_source(&visitor, &path).await?;
     let (lang, source_key, caller) = (visitor.lang(), (visitor.realm(), &id), &visitor.caller);
     let field_value = |name: &str| visitor.form().get(name).unwrap_or_default();
     let waiting = source.sync.as_ref().map_or(0, |sync| sync.waiting);
@@ -90,7 +94,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             return render(
                 &visitor,
                 source,
-                ActionOutput { key: None, person: user, preview: Some(result.map_err(|why| why.to_string())) },
+                ActionOutput { key: None, user, preview: Some(result.map_err(|error| error.to_string())) },
             )
             .await;
         }
@@ -98,7 +102,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             let key = OpaqueToken::from_random(&visitor.page.random()?);
             if visitor.transact(|tx| scim_keys::add(tx, source_key, (&key, 0), caller)).await?.is_ok() {
                 let action_result = ActionOutput { key: Some(key.reveal().to_owned()), ..ActionOutput::default() };
-                return render(&visitor, load_source(&visitor).await?.1, action_result).await;
+                return render(&visitor, load_source(&visitor, &path).await?.1, action_result).await;
             }
             FlashMessage::failure(lang.text("idm-key-not-made"))
         }

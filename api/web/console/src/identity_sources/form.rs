@@ -8,7 +8,7 @@ use raft_store_core::Revision;
 use woad_connectors::connection_test::{self, ConnectionTestError};
 use woad_connectors::with_generated_key;
 use woad_http::page::{PageCall, PageErrorKind, UploadCall};
-use woad_http::{Form, Services};
+use woad_http::{Form, Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::text::trim;
 use woad_identity::{SourceId, discovery};
@@ -25,6 +25,7 @@ use woad_ui::page;
 
 use super::fields::{self, InitialSettings};
 use super::{LIST_PATH, href, kind_label, load_source, request_context};
+use crate::path::IdPath;
 
 const ID: &str = "id";
 const PRESET: &str = "preset";
@@ -32,7 +33,7 @@ const REVISION: &str = "revision";
 const UNTESTED: &str = "untested";
 
 #[derive(Template)]
-#[template(path = "identity_manager_kinds.html")]
+#[template(path = "identity_source_presets.html")]
 struct SourcePresetsPage {
     shell: PageLayout,
     /// The presets, grouped by heading.
@@ -40,7 +41,7 @@ struct SourcePresetsPage {
 }
 
 #[derive(Template)]
-#[template(path = "identity_manager_form.html")]
+#[template(path = "identity_source_form.html")]
 struct SourceFormPage {
     shell: PageLayout,
     csrf: String,
@@ -49,7 +50,7 @@ struct SourceFormPage {
     inputs: Vec<FormInput>,
     folds: Vec<(String, Vec<FormInput>)>,
     untested: FormInput,
-    said: SourceFormErrors,
+    form_errors: SourceFormErrors,
 }
 
 /// The content of the form for a new or existing identity source.
@@ -69,8 +70,8 @@ struct SourceFormView {
 #[derive(Default)]
 struct SourceFormErrors {
     /// The reason nothing was saved, and the technical detail.
-    refusal: Option<(String, String)>,
-    faults: FormErrors,
+    error: Option<(String, String)>,
+    errors: FormErrors,
 }
 
 impl SourceFormView {
@@ -157,7 +158,7 @@ impl SourceFormView {
                 .filter(|setting| fields::section_key(setting) == key && !self.asks.contains(setting));
             (lang.text(key), folded.map(|setting| self.initial.input(lang, setting, form)).collect::<Vec<_>>())
         };
-        let failed = form_errors.refusal.is_some() || !form_errors.faults.is_empty();
+        let failed = form_errors.error.is_some() || !form_errors.errors.is_empty();
         let template = SourceFormPage {
             csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
             by: visitor.user_id().to_string(),
@@ -173,7 +174,7 @@ impl SourceFormView {
                 ..FormInput::single_line(UNTESTED, lang.text("idm-untested"), "off")
             },
             sheet: self,
-            said: form_errors,
+            form_errors,
         };
         Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
@@ -198,9 +199,9 @@ impl SourceFormView {
                 .map_err(ConnectionTestError::from);
         }
         let general_error =
-            |key, detail| SourceFormErrors { refusal: Some((lang.text(key), detail)), faults: FormErrors::empty() };
+            |key, detail| SourceFormErrors { error: Some((lang.text(key), detail)), errors: FormErrors::empty() };
         let field_error =
-            |field: String, message| SourceFormErrors { refusal: None, faults: FormErrors::single(field, message) };
+            |field: String, message| SourceFormErrors { error: None, errors: FormErrors::single(field, message) };
         let form_errors = match result {
             Ok(()) => {
                 return visitor
@@ -265,7 +266,7 @@ pub(super) async fn create(services: Services, call: UploadCall) -> Result<Respo
         return form_view
             .render(
                 &visitor,
-                SourceFormErrors { refusal: None, faults: FormErrors::single(ID, visitor.lang().text("idm-id-wrong")) },
+                SourceFormErrors { error: None, errors: FormErrors::single(ID, visitor.lang().text("idm-id-wrong")) },
             )
             .await;
     };
@@ -277,16 +278,22 @@ pub(super) async fn create(services: Services, call: UploadCall) -> Result<Respo
     form_view.save(&visitor, &id, &change).await
 }
 
-pub(super) async fn show_edit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show_edit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    SourceFormView::from_source(&visitor, load_source(&visitor).await?.1)
+    SourceFormView::from_source(&visitor, load_source(&visitor, &path).await?.1)
         .render(&visitor, SourceFormErrors::default())
         .await
 }
 
-pub(super) async fn update(services: Services, call: UploadCall) -> Result<Response, PageError> {
+pub(super) async fn update(
+    services: Services,
+    WithPath(call, path): WithPath<UploadCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
-    let (id, source) = load_source(&visitor).await?;
+    let (id, source) = load_source(&visitor, &path).await?;
     let (form_view, form) = (SourceFormView::from_source(&visitor, source), visitor.form());
     if visitor.is_redisplay() {
         return form_view.render(&visitor, SourceFormErrors::default()).await;

@@ -24,7 +24,7 @@ struct SourceRow {
 }
 
 #[derive(Template)]
-#[template(path = "identity_managers.html")]
+#[template(path = "identity_sources.html")]
 struct SourceListPage {
     shell: PageLayout,
     manages: bool,

@@ -19,6 +19,8 @@ use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
 use woad_ui::time_format;
 
+use crate::path::IdPath;
+
 const LIST_PATH: &str = "/identity-managers";
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
@@ -40,7 +42,7 @@ pub(crate) fn href(id: &str) -> String {
 
 /// Returns a sentence for each problem that needs an administrator's attention.
 pub(crate) fn format_warnings(lang: Lang, source: &SourceView) -> Vec<String> {
-    let with_day = |key, ms| lang.with(key, "day", time_format::format_date(lang, ms).words);
+    let with_day = |key, ms| lang.with(key, "day", time_format::format_date(lang, ms).text);
     let describe = |warning: &SourceWarning| match *warning {
         SourceWarning::SecretEnds { ends_ms } => with_day("idm-secret-ends", ends_ms.saturating_sub(1)),
         SourceWarning::CertificateEnds { ends_ms } => with_day("idm-certificate-ends", ends_ms),
@@ -54,8 +56,8 @@ pub(crate) fn format_warnings(lang: Lang, source: &SourceView) -> Vec<String> {
 }
 
 /// Loads the status of the identity source named in the path.
-async fn load_source(visitor: &AuthenticatedRequest) -> Result<(SourceId, SourceView), PageError> {
-    let id = SourceId::parse(visitor.path_param(0)).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?;
+async fn load_source(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<(SourceId, SourceView), PageError> {
+    let id = SourceId::parse(&path.id).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?;
     let status = visitor
         .read(|view| woad_identity_sources::find_source_view(view, &visitor.page.call.realm, &id, &visitor.caller))
         .await?;

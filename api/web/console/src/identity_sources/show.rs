@@ -3,8 +3,8 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::identity_source::{MetadataFeed, SyncReport};
 use woad_identity_sources::setting::{self, SourceSetting};
@@ -17,6 +17,7 @@ use woad_ui::menu::MenuSection;
 use woad_ui::{page, time_format};
 
 use super::{fields, format_warnings, href, kind_label, load_source};
+use crate::path::IdPath;
 
 /// The output of an action, which is shown only in its response.
 #[derive(Default)]
@@ -24,13 +25,13 @@ pub(super) struct ActionOutput {
     /// A newly generated key for the SCIM endpoint.
     pub(super) key: Option<String>,
     /// The user for whom a preview was requested.
-    pub(super) person: String,
+    pub(super) user: String,
     /// The preview, or the reason it failed.
     pub(super) preview: Option<Result<MappingPreview, String>>,
 }
 
 #[derive(Template)]
-#[template(path = "identity_manager.html")]
+#[template(path = "identity_source.html")]
 struct SourcePage {
     shell: PageLayout,
     csrf: String,
@@ -64,11 +65,11 @@ fn summarise_metadata_load(lang: Lang, report: &SyncReport, feeds: &[MetadataFee
     let ends = feeds.iter().filter(|feed| feed.valid_until_ms != 0).map(|feed| {
         (
             feed.url.clone(),
-            lang.with("idm-feed-until", "time", time_format::format_date_time(lang, feed.valid_until_ms).words),
+            lang.with("idm-feed-until", "time", time_format::format_date_time(lang, feed.valid_until_ms).text),
         )
     });
     let key = if report.dry_run { "idm-last-dry-run" } else { "idm-last-change" };
-    (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).words), counts.chain(ends).collect())
+    (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).text), counts.chain(ends).collect())
 }
 
 fn summarise_sync(lang: Lang, report: &SyncReport) -> (String, Vec<(String, String)>) {
@@ -85,7 +86,7 @@ fn summarise_sync(lang: Lang, report: &SyncReport) -> (String, Vec<(String, Stri
     let counts = counts.into_iter().filter(|(key, count)| *count != 0 || *key == "idm-count-read");
     let counts =
         counts.map(|(key, count)| (lang.text(key), lang.format_number(usize::try_from(count).unwrap_or(usize::MAX))));
-    (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).words), counts.collect())
+    (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).text), counts.collect())
 }
 
 fn describe_key(lang: Lang, key: &ScimKeyView) -> (String, String) {
@@ -93,7 +94,7 @@ fn describe_key(lang: Lang, key: &ScimKeyView) -> (String, String) {
     let days = days
         .into_iter()
         .filter(|(_, ms)| *ms != 0)
-        .map(|(key, ms)| lang.with(key, "day", time_format::format_date(lang, ms).words));
+        .map(|(key, ms)| lang.with(key, "day", time_format::format_date(lang, ms).text));
     (key.id.clone(), days.collect::<Vec<_>>().join(" · "))
 }
 
@@ -144,13 +145,13 @@ pub(super) async fn render(
         setting::ENDPOINT,
         setting::GROUP_PARENT,
     ];
-    let own = [
+    let base_facts = [
         ("idm-id", Some(&source.id)),
         ("idm-redirect-uri", source.redirect_uri.as_ref().filter(|_| source.metadata_url.is_none())),
         ("idm-metadata-url", source.metadata_url.as_ref()),
         ("idm-scim-url", source.scim_url.as_ref()),
     ];
-    let own = own.into_iter().filter_map(|(key, value)| Some((lang.text(key), value?.clone())));
+    let base_facts = base_facts.into_iter().filter_map(|(key, value)| Some((lang.text(key), value?.clone())));
     let template = SourcePage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         shell,
@@ -158,7 +159,7 @@ pub(super) async fn render(
         manages: can_manage,
         kind: kind_label(lang, source.kind),
         warnings: format_warnings(lang, &source),
-        facts: own.chain(facts.into_iter().filter_map(fact)).filter(|(_, value)| !value.is_empty()).collect(),
+        facts: base_facts.chain(facts.into_iter().filter_map(fact)).filter(|(_, value)| !value.is_empty()).collect(),
         last: source.sync.as_ref().and_then(|sync| {
             let report = sync.last.as_ref()?;
             Some(if source.metadata_url.is_some() {
@@ -175,7 +176,10 @@ pub(super) async fn render(
     Ok(page::render_console(StatusCode::OK, &template))
 }
 
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    render(&visitor, load_source(&visitor).await?.1, ActionOutput::default()).await
+    render(&visitor, load_source(&visitor, &path).await?.1, ActionOutput::default()).await
 }

@@ -28,14 +28,14 @@ pub(super) const PATH: &str = "/account/applications/new";
 const IDEMPOTENCY_KEY: &str = "once";
 
 #[derive(Template)]
-#[template(path = "own_application_new.html")]
+#[template(path = "own_client_create.html")]
 struct RegisterClientPage {
     shell: PageLayout,
     csrf: String,
     by: String,
     once: String,
     questions: ClientFormInputs,
-    faults: FormErrors,
+    errors: FormErrors,
 }
 
 /// The outcome of a submitted registration form.
@@ -59,7 +59,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         once: idempotency_key,
         questions: ClientFormInputs::new(visitor.lang(), visitor.form()),
         shell: PageLayout { failed: !errors.is_empty(), ..shell },
-        faults: errors,
+        errors,
     };
     Ok(page::render_console(status, &template))
 }
@@ -157,7 +157,7 @@ async fn render_credentials(
         id: id.to_string(),
         secret: registered.with_secret.then_some(secret),
         issuer: visitor.page.call.realm.row.issuer.clone(),
-        onwards: href(id),
+        next: href(id),
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }

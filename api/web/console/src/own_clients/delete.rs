@@ -2,8 +2,8 @@
 
 use axum::response::Response;
 use raft_store_core::{AbortError, StoredRecord, View};
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::ClientId;
 use woad_identity::access::Permission;
 use woad_identity::client::Clients;
@@ -18,6 +18,7 @@ use woad_ui::html::{message_with_text, plain};
 use woad_ui::menu::MenuSection;
 
 use super::{PATH, find_own_client, href, path_client_id, to_page_error};
+use crate::path::IdPath;
 
 /// A client, with the number of its users.
 type ClientWithUserCount = (StoredRecord<Clients>, ClientUserCount);
@@ -33,9 +34,12 @@ fn load_usage(
     })
 }
 
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
     let (client, users) = match visitor.read(|view| load_usage(&visitor, view, &id)).await? {
         Ok(usage) => usage,
         // On a repeated submission the client is already gone, which counts as success.
@@ -55,7 +59,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if !visitor.has_confirmed(&confirmation) {
         let prompt = ConfirmationPrompt {
             title: lang.with("own-applications-delete-title", "name", name),
-            words: vec![plain(&message), message_with_text(lang, "own-applications-delete-words", "name", name)],
+            text: vec![plain(&message), message_with_text(lang, "own-applications-delete-words", "name", name)],
             submit: lang.text("own-applications-delete"),
             action: format!("{}/delete", href(&id)),
             sure: confirmation,

@@ -4,8 +4,8 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::StoredRecord;
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::client::registration::{self, ManagementRequest, NewCredentials, RegistrationError};
 use woad_identity::client::{ClientSecret, Clients};
 use woad_identity::opaque::OpaqueToken;
@@ -22,9 +22,10 @@ use woad_ui::{client_summary, page, urls};
 use super::metadata::MetadataChanges;
 use super::{csrf_token, find_own_client, href, no_write, path_client_id, to_page_error};
 use crate::client_form::{ClientFormInputs, FORM, NAME, to_form_errors};
+use crate::path::IdPath;
 
 #[derive(Template)]
-#[template(path = "own_application.html")]
+#[template(path = "own_client.html")]
 struct OwnClientPage {
     shell: PageLayout,
     csrf: String,
@@ -38,7 +39,7 @@ struct OwnClientPage {
     /// The URL of the page that previews the claims that the client receives.
     try_it: String,
     questions: ClientFormInputs,
-    faults: FormErrors,
+    errors: FormErrors,
 }
 
 /// The outcome of a submitted form.
@@ -84,21 +85,27 @@ async fn render(
         try_it: urls::build("/try", &[("client", id.as_str())]),
         questions: inputs,
         shell: PageLayout { failed: !errors.is_empty(), ..shell },
-        faults: errors,
+        errors,
     };
     Ok(page::render_console(status, &template))
 }
 
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let id = path_client_id(&visitor)?;
+    let id = path_client_id(&visitor, &path)?;
     let client = visitor.read(|view| find_own_client(&visitor, view, &id)).await?;
     render(&visitor, &client.map_err(|error| to_page_error(&visitor, &error))?, Vec::new(), FormErrors::empty()).await
 }
 
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
     let client = visitor.read(|view| find_own_client(&visitor, view, &id)).await?;
     let client = client.map_err(|error| to_page_error(&visitor, &error))?;
     if visitor.is_redisplay() {
@@ -141,7 +148,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             let mut outcome = FlashMessage::success(lang.text("own-applications-saved"));
             if !dropped_scopes.is_empty() {
                 outcome.good = false;
-                outcome.words.push(lang.with("own-applications-left-out", "scopes", dropped_scopes.to_string()));
+                outcome.text.push(lang.with("own-applications-left-out", "scopes", dropped_scopes.to_string()));
             }
             if let Some(fields) = changes.undo_fields() {
                 outcome = outcome.with_undo(href(&id), &fields);

@@ -22,6 +22,8 @@ use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
 use woad_ui::urls;
 
+use crate::path::IdPath;
+
 /// The page from which all other pages of this section are reached.
 const PATH: &str = "/account/applications";
 
@@ -49,8 +51,8 @@ fn csrf_token(shell: &PageLayout) -> String {
 }
 
 /// Parses the client ID from the path.
-fn path_client_id(visitor: &AuthenticatedRequest) -> Result<ClientId, PageError> {
-    ClientId::parse(visitor.path_param(0)).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
+fn path_client_id(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<ClientId, PageError> {
+    ClientId::parse(&path.id).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
 }
 
 /// Loads a client, provided that the caller may manage it.

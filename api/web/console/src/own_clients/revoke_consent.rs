@@ -43,7 +43,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         };
         let prompt = ConfirmationPrompt {
             title: lang.with("own-applications-withdraw-title", "name", name),
-            words: vec![message_with_text(lang, "own-applications-withdraw-now", "name", name), later],
+            text: vec![message_with_text(lang, "own-applications-withdraw-now", "name", name), later],
             submit: lang.text("own-applications-withdraw"),
             action: "/account/applications/withdraw".to_owned(),
             fields: vec![("client".to_owned(), id.to_string())],

@@ -2,8 +2,8 @@
 
 use axum::response::Response;
 use http::StatusCode;
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::client::registration::{RegistrationError, renew_secret};
 use woad_identity::client::{Client, ClientSecret};
 use woad_ui::authenticated_request::AuthenticatedRequest;
@@ -16,6 +16,7 @@ use woad_ui::{client_summary, page};
 
 use super::{find_own_client, href, no_write, path_client_id, to_page_error};
 use crate::client_form::ClientCredentialsPage;
+use crate::path::IdPath;
 
 /// Returns the value that the user confirms: the creation time of the current secret. Reloading the result page
 /// therefore asks again.
@@ -23,9 +24,12 @@ fn confirmation_token(client: &Client) -> String {
     client.secrets.iter().map(|secret| secret.created_ms).max().unwrap_or(0).to_string()
 }
 
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
     let secret = ClientSecret::from_random(&visitor.page.random()?);
     // `None` means that the user has not confirmed yet.
     let renewed = visitor.transact(|tx| {
@@ -38,7 +42,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }
         Ok(renew_secret(tx, visitor.realm(), &id, &secret, &visitor.caller)?.map(Some))
     });
-    let Some(renewed) = renewed.await? else { return confirm(&visitor).await };
+    let Some(renewed) = renewed.await? else { return confirm(&visitor, &path).await };
     let client = renewed.map_err(|error: RegistrationError| to_page_error(&visitor, &error))?;
     let shell = visitor.read(|view| visitor.shell(view, MenuSection::OwnApplications)).await?;
     let template = ClientCredentialsPage {
@@ -48,13 +52,13 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         id: id.to_string(),
         secret: Some(secret),
         issuer: visitor.page.call.realm.row.issuer.clone(),
-        onwards: href(&id),
+        next: href(&id),
     };
     Ok(page::render_console(StatusCode::OK, &template))
 }
 
-async fn confirm(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
-    let (lang, id) = (visitor.lang(), path_client_id(visitor)?);
+async fn confirm(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<Response, PageError> {
+    let (lang, id) = (visitor.lang(), path_client_id(visitor, path)?);
     let client = visitor
         .read(|view| find_own_client(visitor, view, &id))
         .await?
@@ -62,7 +66,7 @@ async fn confirm(visitor: &AuthenticatedRequest) -> Result<Response, PageError> 
     let name = client_summary::display_name(&client);
     let prompt = ConfirmationPrompt {
         title: lang.with("own-applications-secret-title", "name", name),
-        words: vec![message_with_text(lang, "own-applications-secret-words", "name", name)],
+        text: vec![message_with_text(lang, "own-applications-secret-words", "name", name)],
         submit: lang.text("own-applications-secret-submit"),
         action: format!("{}/secret", href(&id)),
         sure: confirmation_token(&client.row),

@@ -23,7 +23,7 @@ use woad_ui::{client_summary, page};
 use super::{create, csrf_token, href};
 
 #[derive(Template)]
-#[template(path = "own_applications.html")]
+#[template(path = "own_clients.html")]
 struct OwnClientListPage {
     shell: PageLayout,
     csrf: String,
@@ -31,7 +31,7 @@ struct OwnClientListPage {
     allowed: Vec<AuthorizedClientRow>,
     /// Whether more clients have access than are shown.
     more: bool,
-    own: Vec<OwnClientRow>,
+    owned: Vec<OwnClientRow>,
     /// The URL for registering a client; `None` if the realm allows no registration.
     new: Option<&'static str>,
 }
@@ -63,7 +63,7 @@ impl AuthorizedClientRow {
     fn from_access(
         view: &View<'_>,
         lang: Lang,
-        own: &CustomScopeDescriptions,
+        custom: &CustomScopeDescriptions,
         realm: &Realm,
         access: &ClientAccess,
     ) -> Result<Self, AbortError> {
@@ -75,7 +75,7 @@ impl AuthorizedClientRow {
         };
         Ok(Self {
             id: access.client.key.1.to_string(),
-            access: AccessSummary::for_client(lang, own, realm, &access.client.row, &access.scopes)?,
+            access: AccessSummary::for_client(lang, custom, realm, &access.client.row, &access.scopes)?,
             audiences: client_summary::render_audiences(
                 view,
                 &access.client.key.0,
@@ -100,7 +100,7 @@ fn list_own_clients(
         let Some(client) = reader.client(&id)? else { continue };
         let ends_ms = reader.registration(&id)?.map_or(0, |registration| registration.ends_ms);
         let ends = || {
-            visitor.lang().with("own-applications-ends", "day", time_format::format_date(visitor.lang(), ends_ms).words)
+            visitor.lang().with("own-applications-ends", "day", time_format::format_date(visitor.lang(), ends_ms).text)
         };
         all.push(OwnClientRow {
             name: client_summary::display_name(&client).to_owned(),
@@ -130,8 +130,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             heading: lang.with("own-applications-count", "count", allowed.len()),
             allowed,
             more: accesses.has_more,
-            own: list_own_clients(&visitor, reader)?,
-            new: (realm.row.client_registration_policy()? != ClientRegistrationPolicy::Nobody).then_some(create::PATH),
+            owned: list_own_clients(&visitor, reader)?,
+            new: (realm.row.client_registration_policy()? != ClientRegistrationPolicy::Disabled)
+                .then_some(create::PATH),
             shell,
         })
     });

@@ -20,7 +20,7 @@ use woad_ui::menu::MenuSection;
 use woad_ui::{expiry_date, page};
 
 pub(crate) use domain::{error_message, query, to_outcome, transact};
-pub(crate) use parts::{ActionButton, PanelForm, Part, TableCell, build_table};
+pub(crate) use parts::{ActionButton, PanelForm, PanelPart, TableCell, build_table};
 pub(crate) use report::{cell_text, complete_report, render_table, run_report};
 
 /// The form field that identifies which of a page's forms was submitted.
@@ -38,8 +38,8 @@ pub(crate) struct Panel {
     pub(crate) once: Option<(String, String)>,
     /// The URL to which the page's forms are submitted.
     pub(crate) action: String,
-    pub(crate) parts: Vec<Part>,
-    pub(crate) faults: FormErrors,
+    pub(crate) parts: Vec<PanelPart>,
+    pub(crate) errors: FormErrors,
 }
 
 #[derive(Template)]
@@ -53,7 +53,7 @@ struct PanelPage {
 
 impl Panel {
     pub(crate) async fn render(self, visitor: &AuthenticatedRequest, nav: MenuSection) -> Result<Response, PageError> {
-        let (shell, failed) = (visitor.read(|view| visitor.shell(view, nav)).await?, !self.faults.is_empty());
+        let (shell, failed) = (visitor.read(|view| visitor.shell(view, nav)).await?, !self.errors.is_empty());
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let template =
             PanelPage { shell: PageLayout { failed, ..shell }, csrf, by: visitor.user_id().to_string(), panel: self };
@@ -127,7 +127,7 @@ pub(crate) async fn confirm(
     let texts = texts.iter().map(|texts| plain(texts)).collect();
     let prompt = ConfirmationPrompt {
         title,
-        words: texts,
+        text: texts,
         submit,
         action: action.to_owned(),
         fields,

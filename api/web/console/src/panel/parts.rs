@@ -9,7 +9,7 @@ const MAX_ROWS: usize = 100;
 
 /// A form that consists of a single button.
 pub(crate) struct ActionButton {
-    pub(crate) words: String,
+    pub(crate) text: String,
     /// Text that only screen readers announce, to distinguish buttons with the same label.
     pub(crate) unseen: String,
     pub(crate) fields: Vec<(&'static str, String)>,
@@ -18,11 +18,7 @@ pub(crate) struct ActionButton {
 impl ActionButton {
     /// Creates a button that applies the action `action` to the object `name`.
     pub(crate) fn new(label: String, action: &str, name: &str) -> Self {
-        Self {
-            words: label,
-            unseen: String::new(),
-            fields: vec![("act", action.to_owned()), ("name", name.to_owned())],
-        }
+        Self { text: label, unseen: String::new(), fields: vec![("act", action.to_owned()), ("name", name.to_owned())] }
     }
 
     /// Adds form fields, and the name of the target for screen readers.
@@ -86,7 +82,7 @@ impl PanelForm {
     }
 }
 
-pub(crate) enum Part {
+pub(crate) enum PanelPart {
     Heading(String),
     Text(String),
     Warning(String),
@@ -103,12 +99,13 @@ pub(crate) fn build_table(
     lang: Lang,
     headers: &[&str],
     rows: impl ExactSizeIterator<Item = Vec<TableCell>>,
-) -> Vec<Part> {
+) -> Vec<PanelPart> {
     let total = rows.len();
     if total == 0 {
-        return vec![Part::Text(lang.text("panel-none"))];
+        return vec![PanelPart::Text(lang.text("panel-none"))];
     }
-    let table = Part::Table(headers.iter().map(|key| lang.text(key)).collect(), rows.take(MAX_ROWS).collect());
-    let more = (total > MAX_ROWS).then(|| Part::Text(lang.with("panel-first-of", "total", lang.format_number(total))));
+    let table = PanelPart::Table(headers.iter().map(|key| lang.text(key)).collect(), rows.take(MAX_ROWS).collect());
+    let more =
+        (total > MAX_ROWS).then(|| PanelPart::Text(lang.with("panel-first-of", "total", lang.format_number(total))));
     [table].into_iter().chain(more).collect()
 }

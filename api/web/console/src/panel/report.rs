@@ -13,7 +13,7 @@ use woad_ui::error::PageError;
 use woad_ui::i18n::Lang;
 
 use super::domain::query;
-use super::parts::{Part, TableCell, build_table};
+use super::parts::{PanelPart, TableCell, build_table};
 
 /// How long a page waits for a report. Whatever is ready by then is marked as partial.
 const TIMEOUT: Duration = Duration::from_secs(50);
@@ -104,7 +104,7 @@ pub(crate) async fn complete_report(
     let request = visitor.page.call.context.store_request();
     match run_in_steps(&visitor.page.services.store, &request, TIMEOUT, |view| Ok(report.step(view, MAX_ROWS)?)).await {
         Ok(()) => Ok(Ok(report.into_table())),
-        Err(RunReportError::Domain(refused)) => Ok(Err(refused)),
+        Err(RunReportError::Domain(rejection)) => Ok(Err(rejection)),
         Err(RunReportError::Store(error)) => Err(visitor.page.store_error(error)),
     }
 }
@@ -158,7 +158,7 @@ pub(crate) fn render_table(
     data: &ReportTable,
     hidden_columns: &[&str],
     button_cell: Option<ButtonCellFn<'_>>,
-) -> Vec<Part> {
+) -> Vec<PanelPart> {
     let is_shown = |name: &&str| !hidden_columns.contains(name);
     let columns: Vec<_> = data
         .columns
@@ -177,9 +177,9 @@ pub(crate) fn render_table(
     });
     let total = lang.format_number(data.rows.len());
     let count = if data.complete {
-        Part::Text(lang.with("report-count", "total", total))
+        PanelPart::Text(lang.with("report-count", "total", total))
     } else {
-        Part::Warning(lang.with("report-partial", "total", total))
+        PanelPart::Warning(lang.with("report-partial", "total", total))
     };
     let count = (!data.complete || !data.rows.is_empty()).then_some(count);
     count.into_iter().chain(build_table(lang, &headers, rows)).collect()

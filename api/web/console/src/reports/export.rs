@@ -8,7 +8,7 @@ use woad_authorization::report::ReportTable;
 use woad_ui::i18n::Lang;
 use woad_ui::{csv, urls};
 
-use crate::panel::Part;
+use crate::panel::PanelPart;
 
 /// Returns the report in the format given by the `as` parameter. A partial report is marked in the file name and, for
 /// CSV, in the last row.
@@ -40,7 +40,7 @@ pub(super) fn download(format: &str, name: &str, table: &ReportTable) -> Option<
 }
 
 /// Builds the CSV and JSON download links for the page at this path and query.
-pub(super) fn download_links(lang: Lang, path: &str, query: &[(&str, &str)]) -> Part {
+pub(super) fn download_links(lang: Lang, path: &str, query: &[(&str, &str)]) -> PanelPart {
     let link = |(format, key)| (urls::build(path, &[query, &[("as", format)]].concat()), lang.text(key));
-    Part::Links([("csv", "paging-csv"), ("json", "report-json")].map(link).into())
+    PanelPart::Links([("csv", "paging-csv"), ("json", "report-json")].map(link).into())
 }

@@ -1,9 +1,9 @@
 //! `GET /reports` and `/reports/{name}`.
 
 use axum::response::Response;
-use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::page::PageErrorKind;
+use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -12,7 +12,8 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::menu::MenuSection;
 
 use super::export;
-use crate::panel::{self, Panel, PanelForm, Part, TableCell, build_table, optional_input};
+use crate::panel::{self, Panel, PanelForm, PanelPart, TableCell, build_table, optional_input};
+use crate::path::ReportPath;
 
 /// The fields of a report's form, each with the message keys for its label and hint.
 type ReportFormFields = &'static [(&'static str, [&'static str; 2])];
@@ -52,12 +53,15 @@ pub(super) async fn index(services: Services, call: PageCall) -> Result<Response
     Panel { title: lang.text("report-title"), parts, ..Panel::default() }.render(&visitor, MenuSection::Reports).await
 }
 
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, ReportPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     visitor.read(|view| visitor.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
     let (name, title, intro, fields) = REPORTS
         .into_iter()
-        .find(|(name, ..)| *name == visitor.path_param(0))
+        .find(|(name, ..)| *name == path.name)
         .ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
     let (lang, path) = (visitor.lang(), format!("/reports/{name}"));
     let query: Vec<(&str, &str)> = fields
@@ -88,14 +92,14 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
                 );
             }
             (Err(error), Some((field, _))) => errors.push((*field).to_owned(), panel::error_message(lang, &error)),
-            (Err(error), None) => parts.push(Part::Warning(panel::error_message(lang, &error))),
+            (Err(error), None) => parts.push(PanelPart::Warning(panel::error_message(lang, &error))),
         },
     }
     let inputs: Vec<_> =
         fields.iter().map(|(field, keys)| optional_input(lang, field, *keys, visitor.query_param(field))).collect();
-    parts.extend((!inputs.is_empty()).then(|| Part::Form(PanelForm::get(lang, inputs, "panel-show"))));
+    parts.extend((!inputs.is_empty()).then(|| PanelPart::Form(PanelForm::get(lang, inputs, "panel-show"))));
     let (back, notes) = (Some(("/reports", lang.text("report-title"))), vec![lang.text(intro)]);
-    Panel { title: lang.text(title), back, notes, action: path, parts, faults: errors, ..Panel::default() }
+    Panel { title: lang.text(title), back, notes, action: path, parts, errors, ..Panel::default() }
         .render(&visitor, MenuSection::Reports)
         .await
 }

@@ -21,7 +21,7 @@ use woad_ui::{time_format, urls};
 
 use super::export;
 use crate::panel::{
-    self, ActionButton, Panel, PanelForm, Part, TableCell, build_table, cell_text, checkbox_input, field_value,
+    self, ActionButton, Panel, PanelForm, PanelPart, TableCell, build_table, cell_text, checkbox_input, field_value,
     optional_input, optional_value, required_input,
 };
 
@@ -34,8 +34,8 @@ fn href(id: &str) -> String {
 fn state_label(lang: Lang, campaign: &AccessReviewView) -> String {
     match campaign.state {
         "collecting" => lang.text("reviews-collecting"),
-        "open" => lang.with("reviews-open", "time", time_format::format_date_time(lang, campaign.ends_ms).words),
-        "held" => lang.with("reviews-held", "time", time_format::format_date_time(lang, campaign.ends_ms).words),
+        "open" => lang.with("reviews-open", "time", time_format::format_date_time(lang, campaign.ends_ms).text),
+        "held" => lang.with("reviews-held", "time", time_format::format_date_time(lang, campaign.ends_ms).text),
         "closing" => lang.text("reviews-closing"),
         "cancelled" => lang.text("reviews-cancelled"),
         _ => lang.text("reviews-closed"),
@@ -66,8 +66,8 @@ fn list_panel(visitor: &AuthenticatedRequest, all: &[AccessReviewView], can_mana
             checkbox_input(lang, "withdraw", ["reviews-withdraws", ""], false),
         ];
         parts.extend([
-            Part::Heading(lang.text("reviews-new")),
-            Part::Form(PanelForm::post(visitor, "new", inputs, "reviews-begin")),
+            PanelPart::Heading(lang.text("reviews-new")),
+            PanelPart::Form(PanelForm::post(visitor, "new", inputs, "reviews-begin")),
         ]);
     }
     Panel { title: lang.text("reviews-title"), notes: vec![lang.text("reviews-intro")], parts, ..Panel::default() }
@@ -80,20 +80,21 @@ pub(crate) fn held_counts(review: &AccessReviewView) -> FluentArgs<'static> {
 
 /// Builds the warnings about why a campaign is or will be held, and the forms with which an administrator approves,
 /// extends or cancels it.
-fn build_controls(visitor: &AuthenticatedRequest, campaign: &AccessReviewView) -> Vec<Part> {
+fn build_controls(visitor: &AuthenticatedRequest, campaign: &AccessReviewView) -> Vec<PanelPart> {
     let (lang, id, mut parts) = (visitor.lang(), campaign.id.to_string(), Vec::new());
     if campaign.held != 0 {
-        parts.push(Part::Warning(lang.format("reviews-held-count", &held_counts(campaign))));
+        parts.push(PanelPart::Warning(lang.format("reviews-held-count", &held_counts(campaign))));
     }
     if campaign.restored && matches!(campaign.state, "open" | "held") {
-        parts.push(Part::Warning(lang.text("reviews-restored")));
+        parts.push(PanelPart::Warning(lang.text("reviews-restored")));
     }
     if campaign.can_control {
         let ends = vec![required_input(lang, "ends", ["panel-last-day", "panel-day-hint"], "")];
-        parts.push(Part::Form(PanelForm::post(visitor, "extend", ends, "reviews-extend").with_hidden("name", &id)));
+        parts
+            .push(PanelPart::Form(PanelForm::post(visitor, "extend", ends, "reviews-extend").with_hidden("name", &id)));
         let approve = (campaign.held != 0).then(|| ActionButton::new(lang.text("reviews-approve"), "approve", &id));
         let cancel = ActionButton::new(lang.text("reviews-cancel"), "cancel", &id);
-        parts.push(Part::Buttons(approve.into_iter().chain([cancel]).collect()));
+        parts.push(PanelPart::Buttons(approve.into_iter().chain([cancel]).collect()));
     }
     parts
 }
@@ -153,7 +154,7 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             ..Panel::default()
         }
     };
-    Panel { action: PATH.to_owned(), faults: errors, ..panel }.render(visitor, MenuSection::Reports).await
+    Panel { action: PATH.to_owned(), errors, ..panel }.render(visitor, MenuSection::Reports).await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {

@@ -7,8 +7,8 @@ use http::StatusCode;
 use raft_store_core::{AbortError, TxDecision, View};
 use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::registration::{self, MergeRegistrationError, ResendError, ResolvedRegistration};
-use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Services, WithPath};
 use woad_identity::realm::ProfileField;
 use woad_identity::registration::RequestStatus;
 use woad_identity::text::trim;
@@ -20,6 +20,7 @@ use woad_ui::menu::MenuSection;
 use super::decide::{decide_one, parse_decision};
 use super::outcome::{self, outcomes_url};
 use super::row::{describe_duplicate, describe_invitation, list_possible_duplicates};
+use crate::path::IdPath;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
@@ -43,8 +44,8 @@ struct RegistrationDetailPage {
     outcomes: Vec<Safe<String>>,
     went_well: bool,
     notice: Option<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
     name: String,
     state: String,
     /// The details that the applicant entered, as pairs of label and value.
@@ -71,24 +72,21 @@ struct RegistrationDetailPage {
 struct DetailPageState {
     status: StatusCode,
     notice: Option<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
 }
 
-fn request_id_from_path(visit: &PageRequest) -> Result<RequestId, PageError> {
-    let text = visit.call.path.first().map(String::as_str).unwrap_or_default();
+fn request_id_from_path(visit: &PageRequest, path: &IdPath) -> Result<RequestId, PageError> {
+    let text = path.id.as_str();
     RequestId::parse(text).map_err(|_| visit.fail(PageErrorKind::NotFound))
 }
 
 async fn render(visitor: &AuthenticatedRequest, id: RequestId, state: DetailPageState) -> Result<Response, PageError> {
     let template = visitor.read(|view| build_page(visitor, view, id)).await?;
     let template = template.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
-    let DetailPageState { status, notice, refusal: error, faults: errors } = state;
+    let DetailPageState { status, notice, error, errors } = state;
     let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(
-        status,
-        &RegistrationDetailPage { shell, notice, refusal: error, faults: errors, ..template },
-    ))
+    Ok(page::render_console(status, &RegistrationDetailPage { shell, notice, error, errors, ..template }))
 }
 
 fn list_details(lang: Lang, item: &ResolvedRegistration) -> Vec<(String, String)> {
@@ -115,7 +113,7 @@ fn build_page(
     let (lang, visit, caller) = (visitor.lang(), &visitor.page, &visitor.caller);
     let Some(item) = registration::find_request(view, visitor.realm(), id, caller)? else { return Ok(None) };
     let row = &item.request.row;
-    let (status, asked) = (row.status()?, row.member()?);
+    let (status, response) = (row.status()?, row.member()?);
     let duplicates = if status.is_open() { list_possible_duplicates(visit, view, row, caller)? } else { Vec::new() };
     let (outcomes, went_well) = outcome::describe_outcomes(visit, view, caller)?;
     let resend = match status {
@@ -138,8 +136,8 @@ fn build_page(
         outcomes,
         went_well,
         notice: None,
-        refusal: None,
-        faults: FormErrors::empty(),
+        error: None,
+        errors: FormErrors::empty(),
         name: row.full_name(),
         state: lang.text(match status {
             RequestStatus::New => "requests-state-new",
@@ -152,7 +150,7 @@ fn build_page(
         notes: row.notes.clone(),
         alike: duplicates
             .iter()
-            .map(|item| (describe_duplicate(lang, item), item.id.to_string(), asked == Some(item.id)))
+            .map(|item| (describe_duplicate(lang, item), item.id.to_string(), response == Some(item.id)))
             .collect(),
         invited: if status.is_open() { describe_invitation(visit, view, row)? } else { None },
         trouble: item
@@ -169,7 +167,10 @@ fn build_page(
 }
 
 /// Handles `GET /requests/{id}`.
-pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let notice = match visitor.query_param("sent") {
         "again" => Some("requests-again-done"),
@@ -177,13 +178,16 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         _ => None,
     };
     let state = DetailPageState { notice: notice.map(|key| visitor.lang().text(key)), ..DetailPageState::default() };
-    render(&visitor, request_id_from_path(&visitor.page)?, state).await
+    render(&visitor, request_id_from_path(&visitor.page, &path)?, state).await
 }
 
 /// Handles `POST /requests/{id}`.
-pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let id = request_id_from_path(&visitor.page)?;
+    let id = request_id_from_path(&visitor.page, &path)?;
     if visitor.is_redisplay() {
         return render(&visitor, id, DetailPageState::default()).await;
     }
@@ -195,7 +199,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 parse_decision(visitor.form()).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
             let outcome = decide_one(&visitor, id, &decision).await?;
             // A decided request needs no more attention, so return to the list.
-            let path = if outcome.refused.is_none() { "/requests".to_owned() } else { format!("/requests/{id}") };
+            let path = if outcome.error_code.is_none() { "/requests".to_owned() } else { format!("/requests/{id}") };
             Ok(page::see_other(&outcomes_url(&path, &decision, &[outcome])))
         }
     }
@@ -215,18 +219,18 @@ async fn resend_email(visitor: &AuthenticatedRequest, id: RequestId) -> Result<R
     let state = match sent.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=again"))),
         Err(ResendError::InvalidAddress(_)) => DetailPageState {
-            faults: FormErrors::single(EMAIL, lang.text("register-no-email")),
+            errors: FormErrors::single(EMAIL, lang.text("register-no-email")),
             ..DetailPageState::default()
         },
         Err(ResendError::EmailTaken) => DetailPageState {
-            faults: FormErrors::single(EMAIL, lang.text("requests-why-email")),
+            errors: FormErrors::single(EMAIL, lang.text("requests-why-email")),
             ..DetailPageState::default()
         },
         Err(ResendError::Outbox(_)) => {
-            DetailPageState { refusal: Some(lang.text("requests-no-mail")), ..DetailPageState::default() }
+            DetailPageState { error: Some(lang.text("requests-no-mail")), ..DetailPageState::default() }
         }
         Err(ResendError::NotFound(_) | ResendError::NothingToSend(_) | ResendError::AddressFinal) => {
-            DetailPageState { refusal: Some(lang.text("requests-final")), ..DetailPageState::default() }
+            DetailPageState { error: Some(lang.text("requests-final")), ..DetailPageState::default() }
         }
     };
     render(visitor, id, DetailPageState { status: StatusCode::BAD_REQUEST, ..state }).await
@@ -238,11 +242,11 @@ async fn offer_merge(visitor: &AuthenticatedRequest, id: RequestId) -> Result<Re
     let member = visit.call.form.get("member").and_then(|id| UserId::parse(id).ok());
     let member = member.ok_or_else(|| visit.fail(PageErrorKind::BadRequest))?;
     let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
-    let asked = visitor.transact(|tx| {
+    let response = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(registration::offer_merge(tx, &realm, id, member, &randomness, caller)?.map(|result| Some(result.map(drop))))
     });
-    let key = match asked.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
+    let key = match response.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=asked"))),
         Err(MergeRegistrationError::Outbox(_)) => "requests-no-mail",
         Err(error) => {
@@ -253,6 +257,11 @@ async fn offer_merge(visitor: &AuthenticatedRequest, id: RequestId) -> Result<Re
             "requests-final"
         }
     };
-    let refusal = Some(visit.lang.text(key));
-    render(visitor, id, DetailPageState { status: StatusCode::CONFLICT, refusal, ..DetailPageState::default() }).await
+    let rejection = Some(visit.lang.text(key));
+    render(
+        visitor,
+        id,
+        DetailPageState { status: StatusCode::CONFLICT, error: rejection, ..DetailPageState::default() },
+    )
+    .await
 }

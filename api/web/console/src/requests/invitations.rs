@@ -27,7 +27,7 @@ use woad_ui::{email_status, page};
 struct InvitationsPage {
     shell: PageLayout,
     notice: Option<String>,
-    refusal: Option<String>,
+    error: Option<String>,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
     by: String,
@@ -40,7 +40,7 @@ struct InvitationsPage {
 
 impl InvitationsPage {
     fn errors(&self) -> FormErrors {
-        self.form.as_ref().map(|form| form.faults.clone()).unwrap_or_default()
+        self.form.as_ref().map(|form| form.errors.clone()).unwrap_or_default()
     }
 }
 
@@ -63,7 +63,7 @@ struct InvitationRow {
 struct InvitationClaim {
     name: String,
     address: String,
-    words: Safe<String>,
+    text: Safe<String>,
     /// The groups that they would join; `None` if the visitor cannot approve.
     approvable_groups: Option<Vec<String>>,
 }
@@ -74,7 +74,7 @@ impl InvitationRow {
         let claim = claimant.map(|row| InvitationClaim {
             name: display_name(&row),
             address: row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
-            words: message_with_text(lang, "invite-claim", "address", &invitation.row.email),
+            text: message_with_text(lang, "invite-claim", "address", &invitation.row.email),
             approvable_groups,
         });
         Self {
@@ -96,18 +96,18 @@ impl InvitationRow {
 pub(super) struct InvitationsPageState {
     pub(super) status: StatusCode,
     pub(super) notice: Option<String>,
-    pub(super) refusal: Option<String>,
-    pub(super) faults: FormErrors,
+    pub(super) error: Option<String>,
+    pub(super) errors: FormErrors,
 }
 
 /// Renders the page.
 pub(super) async fn render(visitor: &AuthenticatedRequest, state: InvitationsPageState) -> Result<Response, PageError> {
     let nonce = visitor.page.random()?;
     let template = visitor.read(|view| build_page(visitor, view, nonce)).await?;
-    let InvitationsPageState { status, notice, refusal: error, faults: errors } = state;
+    let InvitationsPageState { status, notice, error, errors } = state;
     let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    let form = template.form.map(|form| InviteForm { faults: errors, ..form });
-    Ok(page::render_console(status, &InvitationsPage { shell, notice, refusal: error, form, ..template }))
+    let form = template.form.map(|form| InviteForm { errors, ..form });
+    Ok(page::render_console(status, &InvitationsPage { shell, notice, error, form, ..template }))
 }
 
 fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, nonce: [u8; 16]) -> Result<InvitationsPage, AbortError> {
@@ -121,7 +121,7 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, nonce: [u8; 16]) 
     Ok(InvitationsPage {
         tabs: build_tabs(visitor, view, Some(RequestsTab::Invitations))?,
         notice: None,
-        refusal: None,
+        error: None,
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         by: visitor.user_id().to_string(),
         shell,

@@ -47,7 +47,7 @@ pub(super) struct InviteForm {
     pub(super) further: Option<FormInput>,
     /// The language options: the tag, the name, and whether it is selected.
     pub(super) languages: Vec<(&'static str, &'static str, bool)>,
-    pub(super) faults: FormErrors,
+    pub(super) errors: FormErrors,
 }
 
 impl InviteForm {
@@ -85,7 +85,7 @@ impl InviteForm {
             languages: Lang::ALL
                 .map(|language| (language.tag(), language.native_name(), language.tag() == selected))
                 .into(),
-            faults: FormErrors::empty(),
+            errors: FormErrors::empty(),
         }
     }
 }
@@ -153,20 +153,19 @@ fn error_page_state(lang: Lang, error: InvitationActionError) -> InvitationsPage
     let field_error = |field: &'static str, message: String| FormErrors::single(field, message);
     match error {
         InvitationActionError::GroupNotFound(name) => {
-            InvitationsPageState { faults: field_error(GROUPS, lang.with("invite-no-group", "name", name)), ..state }
+            InvitationsPageState { errors: field_error(GROUPS, lang.with("invite-no-group", "name", name)), ..state }
         }
         InvitationActionError::Domain(InviteError::Outbox(OutboxError::InvalidEmailAddress)) => {
-            InvitationsPageState { faults: field_error(EMAIL, lang.text("register-no-email")), ..state }
+            InvitationsPageState { errors: field_error(EMAIL, lang.text("register-no-email")), ..state }
         }
-        InvitationActionError::Domain(InviteError::TooManyGroups) => InvitationsPageState {
-            refusal: Some(lang.with("invite-too-many", "count", invitation::MAX_GROUPS)),
-            ..state
-        },
+        InvitationActionError::Domain(InviteError::TooManyGroups) => {
+            InvitationsPageState { error: Some(lang.with("invite-too-many", "count", invitation::MAX_GROUPS)), ..state }
+        }
         InvitationActionError::Domain(InviteError::GroupNotFound | InviteError::InvitationNotFound(_)) => {
-            InvitationsPageState { refusal: Some(lang.text("invite-gone")), ..state }
+            InvitationsPageState { error: Some(lang.text("invite-gone")), ..state }
         }
         InvitationActionError::Domain(InviteError::Outbox(_)) => {
-            InvitationsPageState { refusal: Some(lang.text("invite-no-mail")), ..state }
+            InvitationsPageState { error: Some(lang.text("invite-no-mail")), ..state }
         }
     }
 }

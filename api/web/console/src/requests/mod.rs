@@ -23,7 +23,7 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::post("/requests/{id}", detail::submit),
         Route::get("/requests/groups", groups::show),
         Route::post("/requests/groups", groups::decide),
-        Route::get("/requests/groups/{group}", groups::show_ends),
+        Route::get("/requests/groups/{group}", groups::show_expiring),
         Route::post("/requests/groups/{group}", groups::extend),
         Route::get("/requests/invitations", invitations::show),
         Route::post("/requests/invitations", invite::submit),

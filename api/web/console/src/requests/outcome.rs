@@ -21,27 +21,27 @@ const OUTCOMES_PARAM: &str = "done";
 pub(super) struct DecisionOutcome {
     pub(super) id: RequestId,
     /// The error code; `None` if the decision was applied.
-    pub(super) refused: Option<&'static str>,
+    pub(super) error_code: Option<&'static str>,
 }
 
 impl DecisionOutcome {
     pub(super) fn new(id: RequestId, result: &Result<(), DecideRegistrationError>) -> Self {
-        Self { id, refused: result.as_ref().err().map(|error| error.kind().1) }
+        Self { id, error_code: result.as_ref().err().map(|error| error.kind().1) }
     }
 }
 
 /// Returns the URL of a page that reports these outcomes.
 pub(super) fn outcomes_url(path: &str, decision: &RegistrationDecision, outcomes: &[DecisionOutcome]) -> String {
-    let wanted = match decision {
+    let desired = match decision {
         RegistrationDecision::Approve { .. } => "approve",
         RegistrationDecision::Reject { .. } => "refuse",
     };
-    let item = |outcome: &DecisionOutcome| match outcome.refused {
+    let item = |outcome: &DecisionOutcome| match outcome.error_code {
         Some(code) => format!("{}:{code}", outcome.id),
         None => outcome.id.to_string(),
     };
     let outcomes: Vec<String> = outcomes.iter().map(item).collect();
-    format!("{path}?wanted={wanted}&{OUTCOMES_PARAM}={}", outcomes.join(","))
+    format!("{path}?wanted={desired}&{OUTCOMES_PARAM}={}", outcomes.join(","))
 }
 
 /// Returns the name of the user who decided the request, if that is not the caller.
@@ -78,7 +78,7 @@ pub(super) fn describe_outcomes(
     caller: &Caller,
 ) -> Result<(Vec<Safe<String>>, bool), AbortError> {
     let (lang, query) = (visit.lang, &visit.call.query);
-    let wanted = if query.get("wanted") == Some("refuse") { RequestStatus::Rejected } else { RequestStatus::Approved };
+    let desired = if query.get("wanted") == Some("refuse") { RequestStatus::Rejected } else { RequestStatus::Approved };
     let (mut outcomes, mut went_well) = (Vec::new(), true);
     for part in query.get(OUTCOMES_PARAM).unwrap_or_default().split(',').take(PAGE_SIZE) {
         let (id, code) = part.split_once(':').unwrap_or((part, ""));
@@ -93,7 +93,7 @@ pub(super) fn describe_outcomes(
         };
         let (row, status) = (&item.request.row, item.request.row.status()?);
         let name = row.full_name();
-        went_well &= status == wanted;
+        went_well &= status == desired;
         let decider_name = other_decider(visit, view, row, caller)?;
         outcomes.push(match status {
             RequestStatus::Approved => {

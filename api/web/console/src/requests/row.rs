@@ -39,12 +39,12 @@ pub(super) struct RegistrationRow {
 pub(super) struct PossibleDuplicate {
     pub(super) id: UserId,
     pub(super) row: User,
-    pub(super) why: Vec<DuplicateMatch>,
+    pub(super) reasons: Vec<DuplicateMatch>,
 }
 
 /// Returns whether the applicant's name, username or email address contains the search text, which must be folded.
-pub(super) fn matches_search(row: &RegistrationRequest, words: &str) -> bool {
-    [&row.full_name(), &row.user_name, &row.email].into_iter().any(|text| fold::word(text).contains(words))
+pub(super) fn matches_search(row: &RegistrationRequest, expected: &str) -> bool {
+    [&row.full_name(), &row.user_name, &row.email].into_iter().any(|text| fold::word(text).contains(expected))
 }
 
 /// Finds the members who may be the applicant, as far as the caller is allowed to see members.
@@ -63,11 +63,11 @@ pub(super) fn list_possible_duplicates(
     let mut duplicates: Vec<PossibleDuplicate> = Vec::new();
     for (id, reason) in find_duplicates(view, realm, row)? {
         match duplicates.iter_mut().find(|existing| existing.id == id) {
-            Some(existing) => existing.why.push(reason),
+            Some(existing) => existing.reasons.push(reason),
             None => duplicates.extend(access.user(id)?.map(|user| PossibleDuplicate {
                 id,
                 row: user.row,
-                why: vec![reason],
+                reasons: vec![reason],
             })),
         }
     }
@@ -76,7 +76,7 @@ pub(super) fn list_possible_duplicates(
 
 /// Describes a possible duplicate, such as "May be Mira Vogt (mvogt): same certificate and similar name."
 pub(super) fn describe_duplicate(lang: Lang, item: &PossibleDuplicate) -> Safe<String> {
-    let reason = item.why.iter().map(|reason| {
+    let reason = item.reasons.iter().map(|reason| {
         lang.text(match reason {
             DuplicateMatch::Certificate => "requests-alike-certificate",
             DuplicateMatch::CertificateSubject => "requests-alike-certificate-name",

@@ -35,7 +35,7 @@ struct RegistrationListPage {
     by: String,
     outcomes: Vec<Safe<String>>,
     went_well: bool,
-    refusal: Option<String>,
+    error: Option<String>,
     count: String,
     /// The search text; `None` if there are too few requests to show a search field.
     search: Option<String>,
@@ -53,7 +53,7 @@ pub(super) async fn render(
 ) -> Result<Response, PageError> {
     let template = visitor.read(|view| build_page(visitor, view)).await?;
     let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(status, &RegistrationListPage { shell, refusal: error, ..template }))
+    Ok(page::render_console(status, &RegistrationListPage { shell, error, ..template }))
 }
 
 fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<RegistrationListPage, AbortError> {
@@ -91,7 +91,7 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Registr
         shell,
         outcomes,
         went_well,
-        refusal: None,
+        error: None,
         count,
         search: (total > SEARCH_THRESHOLD || !search.is_empty()).then_some(search),
         reason: visitor.form().get("reason").unwrap_or_default().to_owned(),

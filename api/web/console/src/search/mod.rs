@@ -42,8 +42,8 @@ struct ResultSection {
 }
 
 fn build_section(lang: Lang, found: SectionResults) -> ResultSection {
-    let all = found.has_more.then(|| (found.all, lang.text(found.words.all)));
-    ResultSection { heading: lang.text(found.words.heading), links: found.links, all }
+    let all = found.has_more.then(|| (found.all, lang.text(found.text.all)));
+    ResultSection { heading: lang.text(found.text.heading), links: found.links, all }
 }
 
 /// Renders the search results.
@@ -52,7 +52,7 @@ async fn show(services: Services, call: PageCall) -> Result<Response, PageError>
     let (lang, search) = (visitor.lang(), visitor.query_param("search"));
     let mut shell = visitor.read(|view| visitor.shell(view, MenuSection::Home)).await?;
     // This page has no navigation entry.
-    for entry in shell.menu.iter_mut().flat_map(|menu| menu.own.iter_mut()) {
+    for entry in shell.menu.iter_mut().flat_map(|menu| menu.personal.iter_mut()) {
         entry.here = false;
     }
     let found = if search.is_empty() { Vec::new() } else { query::search_all(&visitor, search).await? };

@@ -23,7 +23,7 @@ pub(super) struct ResultLink {
     pub(super) href: String,
     pub(super) name: String,
     /// Text that distinguishes results with the same name; may be empty.
-    pub(super) words: String,
+    pub(super) text: String,
 }
 
 /// The message keys for one kind of result.
@@ -34,7 +34,7 @@ pub(super) struct SectionKeys {
 
 /// The results of one kind.
 pub(super) struct SectionResults {
-    pub(super) words: SectionKeys,
+    pub(super) text: SectionKeys,
     /// The formatted count, such as "12 people".
     pub(super) count: String,
     /// Whether there are more results than are shown.
@@ -86,7 +86,7 @@ async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<Se
             links.push(ResultLink {
                 href: format!("/people/{}", user.key.1),
                 name: display_name(&user.row),
-                words: email.unwrap_or_else(|| user.row.user_name.clone()),
+                text: email.unwrap_or_else(|| user.row.user_name.clone()),
             });
         }
         Ok::<_, AbortError>((page.total, links))
@@ -94,7 +94,7 @@ async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<Se
     let (total, links) = found.await?;
     let keys = SectionKeys { heading: "menu-people", all: "search-all-people" };
     let (count, has_more) = (format_count(visitor.lang(), total), total.is_none_or(|total| total > MAX_RESULTS));
-    Ok(SectionResults { words: keys, count, has_more, links, all: urls::build("/people", &[("search", search)]) })
+    Ok(SectionResults { text: keys, count, has_more, links, all: urls::build("/people", &[("search", search)]) })
 }
 
 async fn search_groups(
@@ -106,7 +106,7 @@ async fn search_groups(
         let found = scope.search(lists, search, 0..MAX_RESULTS);
         let link = |id: &[u8; 16]| {
             let name = lists.group_name(id)?;
-            Some(ResultLink { href: format!("/groups/{}", GroupId(*id)), name, words: String::new() })
+            Some(ResultLink { href: format!("/groups/{}", GroupId(*id)), name, text: String::new() })
         };
         Ok::<_, AbortError>((found.total, found.ids.iter().filter_map(link).collect()))
     });
@@ -114,7 +114,7 @@ async fn search_groups(
     let keys = SectionKeys { heading: "menu-groups", all: "search-all-groups" };
     let count = visitor.lang().format_count("search-groups", total);
     Ok(SectionResults {
-        words: keys,
+        text: keys,
         count,
         has_more: total > MAX_RESULTS,
         links,
@@ -137,13 +137,13 @@ async fn search_client_section(
         .await?;
     let keys = SectionKeys { heading: "menu-applications", all: "search-all-applications" };
     Ok(found.map(|found| SectionResults {
-        words: keys,
+        text: keys,
         count: visitor.lang().format_count("search-applications", found.len()),
         has_more: found.len() > MAX_RESULTS,
         links: found
             .into_iter()
             .take(MAX_RESULTS)
-            .map(|item| ResultLink { href: href(&item.place.1, ""), name: item.shown, words: item.place.1.to_string() })
+            .map(|item| ResultLink { href: href(&item.place.1, ""), name: item.item, text: item.place.1.to_string() })
             .collect(),
         all: urls::build("/applications", &[("search", search)]),
     }))

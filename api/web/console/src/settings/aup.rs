@@ -33,7 +33,7 @@ const ACTION: &str = "act";
 const REMOVE: &str = "remove";
 
 #[derive(Template)]
-#[template(path = "settings_rules.html")]
+#[template(path = "settings_aup.html")]
 struct AupSettingsPage {
     shell: PageLayout,
     csrf: String,
@@ -43,7 +43,7 @@ struct AupSettingsPage {
     /// The deadline for signing, which may have passed.
     due: Option<String>,
     inputs: Vec<FormInput>,
-    faults: FormErrors,
+    errors: FormErrors,
 }
 
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
@@ -55,7 +55,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let (shell, aup) = found.await?;
     let failed = !errors.is_empty();
     let due = |aup: &AcceptableUsePolicy| {
-        lang.with("settings-rules-due", "day", time_format::format_date_time(lang, aup.terms.grace_until_ms).words)
+        lang.with("settings-rules-due", "day", time_format::format_date_time(lang, aup.terms.grace_until_ms).text)
     };
     let template = AupSettingsPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
@@ -64,7 +64,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         due: aup.as_ref().map(due),
         inputs: build_inputs(lang, aup.as_ref(), visitor.form(), &errors),
         shell: PageLayout { failed, ..shell },
-        faults: errors,
+        errors,
     };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
@@ -126,7 +126,7 @@ enum SavePlan {
     RequiresSignatures {
         before: Option<AcceptableUsePolicy>,
         after: AcceptableUsePolicy,
-        why: SigningReason,
+        reason: SigningReason,
     },
     /// Existing signatures remain valid.
     KeepsSignatures,
@@ -144,14 +144,14 @@ async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
         Ok(match aup::plan(view, visitor.realm(), &patch)? {
             Err(error) => SavePlan::Rejected(to_form_errors(lang, error)),
             Ok(after) => match signing_reason(before.as_ref(), &after, patch.renewal) {
-                Some(reason) => SavePlan::RequiresSignatures { before, after, why: reason },
+                Some(reason) => SavePlan::RequiresSignatures { before, after, reason },
                 None => SavePlan::KeepsSignatures,
             },
         })
     });
     match plan.await? {
         SavePlan::Rejected(errors) => return render(visitor, errors).await,
-        SavePlan::RequiresSignatures { before, after, why: reason }
+        SavePlan::RequiresSignatures { before, after, reason }
             if !visitor.has_confirmed(&confirmation_token(before.as_ref())) =>
         {
             return confirm(visitor, before.as_ref(), &after, reason).await;
@@ -199,7 +199,7 @@ async fn confirm(
     let lang = visitor.lang();
     let mut args = FluentArgs::new();
     args.set("people", lang.format_number(count_active_users(visitor).await?));
-    args.set("day", time_format::format_date_time(lang, after.terms.grace_until_ms).words);
+    args.set("day", time_format::format_date_time(lang, after.terms.grace_until_ms).text);
     args.set("days", after.terms.validity_days);
     let effect = match reason {
         SigningReason::NewPolicy => lang.format("settings-rules-asks", &args),
@@ -213,7 +213,7 @@ async fn confirm(
         } else {
             "settings-rules-question"
         }),
-        words: [plain(&effect)].into_iter().chain(preview_paragraphs(lang, after)).collect(),
+        text: [plain(&effect)].into_iter().chain(preview_paragraphs(lang, after)).collect(),
         submit: lang.text(if reason == SigningReason::ShorterValidity {
             "settings-rules-shorter-submit"
         } else {
@@ -238,7 +238,7 @@ async fn remove(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
     if !visitor.has_confirmed(&version) {
         let prompt = ConfirmationPrompt {
             title: lang.text("settings-rules-remove-question"),
-            words: vec![plain(&lang.text("settings-rules-remove-words"))],
+            text: vec![plain(&lang.text("settings-rules-remove-words"))],
             submit: lang.text("settings-rules-remove"),
             action: PATH.to_owned(),
             fields: vec![(ACTION.to_owned(), REMOVE.to_owned())],

@@ -54,7 +54,7 @@ pub(super) fn build_inputs(
         // A user who has seen the conflicting value may overwrite it.
         if errors.has(&typed.id) { FormInput { was: current, ..typed } } else { typed }
     });
-    let choice = |value: &str, words: &str| InputChoice::new(value, lang.text(words));
+    let choice = |value: &str, text: &str| InputChoice::new(value, lang.text(text));
     let mut choices = vec![choice("usual", "settings-rules-usual")];
     choices.extend(aup.map(|_| choice("stay", "settings-rules-stay")));
     choices.extend([choice("day", "settings-rules-by"), choice("now", "settings-rules-at-once")]);

@@ -6,7 +6,7 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, Read, StoredRecord, TxDecision};
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Form, Services};
+use woad_http::{Form, Services, WithPath};
 use woad_identity::realm::{self, Realms, UpdateRealmError};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -21,9 +21,10 @@ use woad_ui::page;
 
 use super::logo::LogoView;
 use super::section::{SettingChange, SettingFormError, SettingsSection};
+use crate::path::SettingsSectionPath;
 
 #[derive(Template)]
-#[template(path = "settings_change.html")]
+#[template(path = "settings_edit.html")]
 struct EditSettingsPage {
     shell: PageLayout,
     csrf: String,
@@ -31,13 +32,16 @@ struct EditSettingsPage {
     title: String,
     action: String,
     inputs: Vec<FormInput>,
-    faults: FormErrors,
+    errors: FormErrors,
     /// The logo, shown on the page for the organisation's name.
     picture: Option<LogoView>,
 }
 
-fn path_section(visitor: &AuthenticatedRequest) -> Result<&'static SettingsSection, PageError> {
-    SettingsSection::find(visitor.path_param(0)).ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))
+fn path_section(
+    visitor: &AuthenticatedRequest,
+    path: &SettingsSectionPath,
+) -> Result<&'static SettingsSection, PageError> {
+    SettingsSection::find(&path.section).ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))
 }
 
 /// Loads the stored realm.
@@ -76,15 +80,18 @@ pub(super) async fn render(
         inputs: inputs.collect(),
         picture: (section.name == "name").then(|| LogoView::new(logo, logo_error)),
         shell: PageLayout { failed, ..shell },
-        faults: errors,
+        errors,
     };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
 
 /// `GET /settings/{sheet}`.
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, SettingsSectionPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let section = path_section(&visitor)?;
+    let section = path_section(&visitor, &path)?;
     render(&visitor, section, FormErrors::empty(), None).await
 }
 
@@ -115,7 +122,7 @@ fn to_setting_error(
     error: &UpdateRealmError,
 ) -> SettingFormError {
     let field_error = match error {
-        UpdateRealmError::InvalidSetting(fault) => section.find_error(fault.name),
+        UpdateRealmError::InvalidSetting(failure) => section.find_error(failure.name),
         _ => None,
     };
     let first = || changes.first().map(|change| change.field.clone()).unwrap_or_default();
@@ -127,14 +134,17 @@ fn to_setting_error(
 }
 
 /// `POST /settings/{sheet}`.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, SettingsSectionPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let section = path_section(&visitor)?;
+    let section = path_section(&visitor, &path)?;
     if visitor.is_redisplay() {
         return render(&visitor, section, FormErrors::empty(), None).await;
     }
     let lang = visitor.lang();
-    let to_errors = |refused: SettingFormError| FormErrors::single(refused.field, lang.text(refused.message));
+    let to_errors = |rejection: SettingFormError| FormErrors::single(rejection.field, lang.text(rejection.message));
     let result = visitor.transact(|tx| {
         let realm = load_realm(tx, &visitor)?;
         let changes = match collect_changes(lang, visitor.form(), section.build_inputs(lang, tx, &realm)?) {
@@ -143,7 +153,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         };
         let patch = match section.build_patch(tx, &realm, &changes)? {
             Ok(patch) => patch,
-            Err(refused) => return Ok(TxDecision::NoWrite(Err(to_errors(refused)))),
+            Err(rejection) => return Ok(TxDecision::NoWrite(Err(to_errors(rejection)))),
         };
         let result = realm::update(tx, visitor.realm(), &patch, None, &visitor.caller)?;
         Ok(result.map(|result| match result {

@@ -7,9 +7,9 @@ use http::StatusCode;
 use raft_store_core::TxDecision;
 use serde_json::Value;
 use woad_enrolment::email::overrides::{self, EmailTemplateError, EmailTemplateKey, ResolvedTemplate};
-use woad_enrolment::email::{EmailKind, MAX_SOURCE_BYTES, RenderedEmail as Mail};
-use woad_http::Services;
+use woad_enrolment::email::{EmailKind, MAX_SOURCE_BYTES, RenderedEmail};
 use woad_http::page::{PageCall, PageErrorKind, UploadCall};
+use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
@@ -24,6 +24,7 @@ use woad_ui::page;
 
 use super::edit::load_realm;
 use super::email_kinds;
+use crate::path::EmailTemplatePath;
 
 const TEXT: &str = "lines-text";
 /// The form field for actions other than saving.
@@ -32,7 +33,7 @@ const PREVIEW: &str = "preview";
 const RESET: &str = "reset";
 
 #[derive(Template)]
-#[template(path = "settings_mail.html")]
+#[template(path = "settings_email_template.html")]
 struct EmailTemplatePage {
     shell: PageLayout,
     csrf: String,
@@ -41,23 +42,22 @@ struct EmailTemplatePage {
     action: String,
     languages: Vec<(String, String, bool)>,
     input: FormInput,
-    faults: FormErrors,
+    errors: FormErrors,
     /// The variables that the template can use, each with an example.
     values: Vec<(String, String)>,
     /// Whether the organisation has customised the template.
     replaced: bool,
-    mail: Option<Mail>,
+    mail: Option<RenderedEmail>,
 }
 
 /// Parses the kind of email and the language from the path.
-fn path_template_key(visitor: &AuthenticatedRequest) -> Result<EmailTemplateKey, PageError> {
-    EmailTemplateKey::parse(visitor.path_param(0), visitor.path_param(1))
-        .map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
+fn path_template_key(visitor: &AuthenticatedRequest, path: &EmailTemplatePath) -> Result<EmailTemplateKey, PageError> {
+    EmailTemplateKey::parse(&path.template, &path.language).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
 }
 
 /// Returns the URL of this page.
-fn href(visitor: &AuthenticatedRequest) -> String {
-    format!("/settings/mails/{}/{}", visitor.path_param(0), visitor.path_param(1))
+fn href(path: &EmailTemplatePath) -> String {
+    format!("/settings/mails/{}/{}", path.template, path.language)
 }
 
 fn error_message(lang: Lang, error: &EmailTemplateError) -> String {
@@ -74,13 +74,14 @@ fn template_variables(kind: EmailKind) -> Vec<(String, String)> {
         Value::String(text) => text,
         other => other.to_string(),
     };
-    let specific = kind.samples().into_iter().map(|item| (item.name, to_text(item.example)));
+    let specific = kind.variables().into_iter().map(|item| (item.name, to_text(item.example)));
     let common = [("organisation", String::new()), ("name", "Mira Vogt".to_owned())];
     common.into_iter().chain(specific).map(|(name, example)| (format!("{{{{ {name} }}}}"), example)).collect()
 }
 
 async fn render(
     visitor: &AuthenticatedRequest,
+    path: &EmailTemplatePath,
     template_key: &EmailTemplateKey,
     mut errors: FormErrors,
 ) -> Result<Response, PageError> {
@@ -114,8 +115,8 @@ async fn render(
     let tab = |tag: String| {
         let name = Lang::ALL
             .into_iter()
-            .find(|known| known.tag() == tag)
-            .map_or_else(|| tag.clone(), |known| known.native_name().to_owned());
+            .find(|candidate| candidate.tag() == tag)
+            .map_or_else(|| tag.clone(), |candidate| candidate.native_name().to_owned());
         (format!("/settings/mails/{}/{tag}", kind.name()), name, tag == language)
     };
     let failed = !errors.is_empty();
@@ -123,7 +124,7 @@ async fn render(
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         by: visitor.user_id().to_string(),
         title: email_kinds::label(lang, kind),
-        action: href(visitor),
+        action: href(path),
         languages: languages.into_iter().map(tab).collect(),
         // A user who has seen the conflicting text may overwrite it.
         input: if failed { FormInput { was: current, ..typed } } else { typed },
@@ -131,24 +132,31 @@ async fn render(
         replaced,
         mail: email.ok(),
         shell: PageLayout { failed, ..shell },
-        faults: errors,
+        errors,
     };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
 
 /// `GET /settings/mails/{letter}/{language}`.
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, EmailTemplatePath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let template_key = path_template_key(&visitor)?;
-    render(&visitor, &template_key, FormErrors::empty()).await
+    let template_key = path_template_key(&visitor, &path)?;
+    render(&visitor, &path, &template_key, FormErrors::empty()).await
 }
 
 /// `POST /settings/mails/{letter}/{language}`.
-pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<UploadCall, EmailTemplatePath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
-    let (template_key, lang, action) = (path_template_key(&visitor)?, visitor.lang(), visitor.form().get(ACTION));
+    let (template_key, lang, action) =
+        (path_template_key(&visitor, &path)?, visitor.lang(), visitor.form().get(ACTION));
     if visitor.is_redisplay() || action == Some(PREVIEW) {
-        return render(&visitor, &template_key, FormErrors::empty()).await;
+        return render(&visitor, &path, &template_key, FormErrors::empty()).await;
     }
     if action == Some(RESET) {
         // On a repeated submission the default template is already in place.
@@ -157,7 +165,7 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
         });
         reset.await?;
         return visitor
-            .redirect_with_outcome(&href(&visitor), FlashMessage::success(lang.text("settings-mail-is-usual")))
+            .redirect_with_outcome(&href(&path), FlashMessage::success(lang.text("settings-mail-is-usual")))
             .await;
     }
     let result = visitor.transact(|tx| {
@@ -179,9 +187,9 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
             let outcome = FlashMessage::success(lang.text("settings-mail-saved"));
             // Undo resets to the default template. It is not offered after a custom one, which would not fit into a
             // URL.
-            let outcome = if was_customised { outcome } else { outcome.with_undo(href(&visitor), &[(ACTION, RESET)]) };
-            visitor.redirect_with_outcome(&href(&visitor), outcome).await
+            let outcome = if was_customised { outcome } else { outcome.with_undo(href(&path), &[(ACTION, RESET)]) };
+            visitor.redirect_with_outcome(&href(&path), outcome).await
         }
-        Err(message) => render(&visitor, &template_key, FormErrors::single(TEXT, message)).await,
+        Err(message) => render(&visitor, &path, &template_key, FormErrors::single(TEXT, message)).await,
     }
 }

@@ -17,7 +17,7 @@ use super::edit::load_realm;
 use super::{email_kinds, summary};
 
 #[derive(Template)]
-#[template(path = "settings_mails.html")]
+#[template(path = "settings_email_templates.html")]
 struct EmailTemplateListPage {
     shell: PageLayout,
     /// A sentence that states the language of emails.

@@ -21,14 +21,14 @@ pub(super) struct LogoView {
     /// The logo's URL; `None` if there is no logo.
     pub(super) href: Option<String>,
     /// The errors for a rejected upload.
-    pub(super) faults: FormErrors,
+    pub(super) errors: FormErrors,
 }
 
 impl LogoView {
     pub(super) fn new(logo: Option<Revision>, error_key: Option<String>) -> Self {
         Self {
             href: logo.map(|revision| format!("/woad/logo?v={}", revision.0)),
-            faults: error_key.map_or_else(FormErrors::empty, |message| FormErrors::single(LOGO, message)),
+            errors: error_key.map_or_else(FormErrors::empty, |message| FormErrors::single(LOGO, message)),
         }
     }
 }

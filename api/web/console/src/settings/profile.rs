@@ -120,7 +120,7 @@ fn editable_flags(realm: &Realm) -> Vec<(String, bool)> {
         ProfileField::STANDARD.iter().chain(current.profile_fields()).chain(fields.iter().map(|(field, _)| field))
     {
         if !all.iter().any(|(name, _)| name == field.name()) {
-            all.push((field.name().to_owned(), current.contains(&EditableField::Asked(field.clone()))));
+            all.push((field.name().to_owned(), current.contains(&EditableField::Profile(field.clone()))));
         }
     }
     all

@@ -89,9 +89,9 @@ impl RealmSetting {
                 InputKind::Radio(all.iter().map(choice).collect())
             }
             SettingKind::Language => {
-                let known = Lang::ALL.map(|known| InputChoice::new(known.tag(), known.native_name()));
+                let known = Lang::ALL.map(|candidate| InputChoice::new(candidate.tag(), candidate.native_name()));
                 // Keep a language for which the organisation has its own templates.
-                let other = (!current.is_empty() && !known.iter().any(|known| known.value == current))
+                let other = (!current.is_empty() && !known.iter().any(|candidate| candidate.value == current))
                     .then(|| InputChoice::new(current, current));
                 let none = InputChoice::new("", lang.text("settings-no-language"));
                 InputKind::Select([none].into_iter().chain(known).chain(other).collect())

@@ -32,7 +32,7 @@ struct SectionSummary {
     /// The URL for editing the group; `None` if the caller may not.
     href: Option<String>,
     /// A summary of the current values.
-    words: String,
+    text: String,
 }
 
 /// Renders the settings overview.
@@ -45,7 +45,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         let group = |title: &str, href: String, summary| SectionSummary {
             title: lang.text(title),
             href: can_edit.then_some(href),
-            words: summary,
+            text: summary,
         };
         let (mut groups, mut operator_settings) =
             (Vec::new(), summary::describe_operator_settings(lang, view, &realm)?);

@@ -65,8 +65,8 @@ fn describe_lifecycle(lang: Lang, row: &Realm) -> String {
 /// Describes the language of emails.
 pub(super) fn describe_language(lang: Lang, row: &Realm) -> String {
     let tag = row.mail_language.as_str();
-    let known = Lang::ALL.into_iter().find(|known| known.tag() == tag);
-    match known.map_or(tag, |known| known.native_name()) {
+    let known = Lang::ALL.into_iter().find(|candidate| candidate.tag() == tag);
+    match known.map_or(tag, |candidate| candidate.native_name()) {
         "" => lang.text("settings-language-none"),
         name => lang.with("settings-language-now", "language", name),
     }
@@ -76,7 +76,7 @@ pub(super) fn describe_language(lang: Lang, row: &Realm) -> String {
 pub(super) fn describe_aup(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> String {
     aup.map_or_else(
         || lang.text("settings-rules-none"),
-        |aup| lang.with("rules-since", "day", format_date(lang, aup.terms.since_ms).words),
+        |aup| lang.with("rules-since", "day", format_date(lang, aup.terms.since_ms).text),
     )
 }
 
@@ -88,7 +88,7 @@ pub(super) fn describe_operator_settings(
 ) -> Result<Vec<(String, Vec<String>)>, AbortError> {
     let row = &realm.row;
     let registrants = match row.client_registration_policy()? {
-        ClientRegistrationPolicy::Nobody => "settings-clients-nobody",
+        ClientRegistrationPolicy::Disabled => "settings-clients-nobody",
         ClientRegistrationPolicy::Users => "settings-clients-people",
         ClientRegistrationPolicy::Anyone => "settings-clients-anyone",
     };

@@ -101,9 +101,9 @@ async fn invalid_value_is_reported_at_its_field() {
 async fn requested_and_editable_profile_fields_are_set_individually() {
     let fixture = ConsoleFixture::new();
     let browser = fixture.browser("ada");
-    let asked =
+    let response =
         browser.open_and_submit("/settings/fields", &[("affiliation", "mandatory"), ("attribute", "orcid")]).await;
-    assert!(follow_redirect(&browser, &asked).await.1.contains_text("asked for: Institute and orcid"));
+    assert!(follow_redirect(&browser, &response).await.1.contains_text("asked for: Institute and orcid"));
     assert_eq!(load_realm(&fixture).profile_fields, "affiliation=mandatory attribute:orcid=optional");
     // A checked checkbox submits its value; an unchecked one submits nothing.
     let own = browser.open_and_submit("/settings/own-profile", &[("name", "true"), ("attribute:orcid", "true")]).await;
@@ -211,7 +211,11 @@ async fn readers_see_settings_but_cannot_change_them() {
     let reader = fixture.browser("mira");
     let page = reader.get("/settings").await;
     assert!(page.contains_text("Nobody can ask for an account."), "{}", page.text);
-    assert!(!page.text.contains("href=\"/settings/"), "what somebody can't do is not offered: {}", page.text);
+    assert!(
+        !page.text.contains("href=\"/settings/"),
+        "actions that the user may not take are not offered: {}",
+        page.text
+    );
     let csrf = page.field_value("csrf");
     for path in ["/settings/name", "/settings/joining", "/settings/rules", "/settings/mails/invitation/en"] {
         assert_eq!(reader.get(path).await.status, 403, "{path}");

@@ -12,13 +12,13 @@ pub(super) struct ClaimRow {
     pub(super) name: String,
     pub(super) value: String,
     /// The claim's meaning; empty if its name is self-explanatory.
-    pub(super) words: String,
+    pub(super) text: String,
 }
 
 /// One set of claims that a client receives: the ID token, the access token or the userinfo response.
 pub(super) struct ClaimSetView {
     pub(super) title: String,
-    pub(super) words: String,
+    pub(super) text: String,
     pub(super) claims: Vec<ClaimRow>,
     /// The HTML ID of the element with the raw JSON.
     pub(super) id: &'static str,
@@ -55,7 +55,7 @@ fn description_key(name: &str) -> Option<&'static str> {
 fn format_value(lang: Lang, name: &str, value: &Value) -> String {
     match value {
         Value::Number(seconds) if TIME_CLAIMS.contains(&name) => {
-            time_format::format_date_time(lang, seconds.as_u64().unwrap_or_default().saturating_mul(1000)).words
+            time_format::format_date_time(lang, seconds.as_u64().unwrap_or_default().saturating_mul(1000)).text
         }
         Value::String(text) => text.clone(),
         Value::Array(all) => all.iter().map(|item| format_value(lang, "", item)).collect::<Vec<_>>().join(", "),
@@ -74,11 +74,11 @@ impl ClaimSetView {
         let claim = |(name, claim_value): (&String, &Value)| ClaimRow {
             name: name.clone(),
             value: format_value(lang, name, claim_value),
-            words: description_key(name).map(|key| lang.text(key)).unwrap_or_default(),
+            text: description_key(name).map(|key| lang.text(key)).unwrap_or_default(),
         };
         (!claims.is_empty()).then(|| Self {
             title: lang.text(title),
-            words: lang.text(description),
+            text: lang.text(description),
             claims: claims.iter().map(claim).collect(),
             id,
             raw: serde_json::to_string_pretty(claims).unwrap_or_default(),

@@ -30,7 +30,7 @@ const SCOPE: &str = "scope";
 const MAX_SCOPE_CHARS: usize = 4096;
 
 #[derive(Template)]
-#[template(path = "try_it.html")]
+#[template(path = "token_preview.html")]
 struct TokenPreviewPage {
     shell: PageLayout,
     heading: String,
@@ -39,13 +39,13 @@ struct TokenPreviewPage {
     /// The client ID; empty if no client was specified.
     client: String,
     /// The reason the client would get no token.
-    refused: Option<String>,
+    error: Option<String>,
     /// The scopes that the client would not get.
     left_out: Option<String>,
     access: Option<AccessSummary>,
-    told: Vec<ClaimSetView>,
+    claim_sets: Vec<ClaimSetView>,
     scope: FormInput,
-    faults: FormErrors,
+    errors: FormErrors,
 }
 
 /// The parameters of the query string.
@@ -109,10 +109,10 @@ fn build_page(
         heading,
         back,
         client: query.client.as_ref().map(ToString::to_string).unwrap_or_default(),
-        refused: preview.error().map(|error| lang.with("try-it-refused", "why", error.to_string())),
+        error: preview.error().map(|error| lang.with("try-it-refused", "why", error.to_string())),
         left_out: (!dropped.is_empty()).then(|| lang.with("try-it-left-out", "scopes", dropped.join(" "))),
         access,
-        told: all.into_iter().flatten().collect(),
+        claim_sets: all.into_iter().flatten().collect(),
         scope: FormInput {
             typed: InputKind::SingleLine("url"),
             value: if errors.is_empty() {
@@ -124,7 +124,7 @@ fn build_page(
             max: MAX_SCOPE_CHARS,
             ..FormInput::single_line(SCOPE, lang.text("try-it-scope-label"), "off")
         },
-        faults: errors.clone(),
+        errors: errors.clone(),
     }))
 }
 

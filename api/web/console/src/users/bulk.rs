@@ -72,20 +72,20 @@ impl UserSelection {
 pub(super) struct ReturnTarget {
     filter: UserFilter,
     /// The user whose page to return to, if the form came from there.
-    person: Option<UserId>,
+    user: Option<UserId>,
 }
 
 impl ReturnTarget {
     fn from_form(form: &Form) -> Self {
-        Self { filter: UserFilter::from_form(form), person: form.get("page").and_then(|id| UserId::parse(id).ok()) }
+        Self { filter: UserFilter::from_form(form), user: form.get("page").and_then(|id| UserId::parse(id).ok()) }
     }
 
     pub(super) fn href(&self) -> String {
-        self.person.map_or_else(|| self.filter.href(), |id| format!("/people/{id}"))
+        self.user.map_or_else(|| self.filter.href(), |id| format!("/people/{id}"))
     }
 
     pub(super) fn fields(&self) -> Vec<(String, String)> {
-        let user = self.person.map(|id| id.to_string()).unwrap_or_default();
+        let user = self.user.map(|id| id.to_string()).unwrap_or_default();
         let all = self.filter.fields().into_iter().chain([("page", user.as_str())]);
         all.filter(|(_, value)| !value.is_empty()).map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }
@@ -253,7 +253,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
                     after,
                     about: argument,
                     inputs,
-                    faults: errors,
+                    errors,
                     progress: result,
                 },
             )
@@ -267,7 +267,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let targets = find_targets(&visitor, &selection, kind, last).await?;
         if !targets.ids.is_empty() {
             let (argument, inputs, errors, result) =
-                (Some(action.argument()), Vec::new(), FormErrors::empty(), outcome.words);
+                (Some(action.argument()), Vec::new(), FormErrors::empty(), outcome.text);
             let prompt = BulkPrompt {
                 kind,
                 selection,
@@ -276,7 +276,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 after: last,
                 about: argument,
                 inputs,
-                faults: errors,
+                errors,
                 progress: result,
             };
             return bulk_confirm::render(&visitor, prompt).await;

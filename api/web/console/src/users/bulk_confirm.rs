@@ -27,7 +27,7 @@ pub(super) struct BulkPrompt {
     /// The value of [`Act::argument`](super::bulk_action::Act::argument); `None` if the page asks for it.
     pub(super) about: Option<String>,
     pub(super) inputs: Vec<FormInput>,
-    pub(super) faults: FormErrors,
+    pub(super) errors: FormErrors,
     /// The outcome messages for the users already processed.
     pub(super) progress: Vec<String>,
 }
@@ -125,7 +125,7 @@ pub(super) async fn render(visitor: &AuthenticatedRequest, prompt: BulkPrompt) -
     let mut paragraphs: Vec<Safe<String>> = prompt.progress.iter().map(|line| plain(line)).collect();
     if !prompt.progress.is_empty() {
         paragraphs.push(plain(&lang.text("people-ask-left")));
-    } else if visitor.form().has("sure") && prompt.faults.is_empty() {
+    } else if visitor.form().has("sure") && prompt.errors.is_empty() {
         paragraphs.push(plain(&lang.text("people-ask-changed")));
     }
     paragraphs.extend(describe_selection(lang, &prompt));
@@ -139,9 +139,9 @@ pub(super) async fn render(visitor: &AuthenticatedRequest, prompt: BulkPrompt) -
     );
     let page = ConfirmationPrompt {
         title: format_for_users(lang, title_keys(prompt.kind), &prompt.found.names, count),
-        words: paragraphs,
+        text: paragraphs,
         inputs: prompt.inputs,
-        faults: prompt.faults,
+        errors: prompt.errors,
         submit: lang.text(label_key(prompt.kind)),
         action: "/people".to_owned(),
         fields,

@@ -62,7 +62,7 @@ pub(super) struct BulkActionSummary {
     changed: Vec<(ResourceId, Option<BulkAction>)>,
     /// The users' previous memberships.
     before: MembershipUndo,
-    refused: Vec<(ResourceId, SkipReason)>,
+    rejected: Vec<(ResourceId, SkipReason)>,
     last: Option<UserId>,
 }
 
@@ -122,7 +122,7 @@ pub(super) async fn apply_to_all(
                     done.before.record(UserId(*id), &before, &after);
                     done.changed.push((*id, None));
                 }
-                Err(reason) => done.refused.push((*id, reason)),
+                Err(reason) => done.rejected.push((*id, reason)),
             }
         }
         done.last = some.last().copied().map(UserId);
@@ -157,7 +157,7 @@ impl BulkActionSummary {
         action: BulkAction,
         return_to: &ReturnTarget,
     ) -> Result<FlashMessage, PageError> {
-        let (lang, changed, failure) = (visitor.lang(), self.changed.len(), self.refused.len());
+        let (lang, changed, failure) = (visitor.lang(), self.changed.len(), self.rejected.len());
         let mut all = Vec::new();
         if changed > 0 {
             let single: Vec<ResourceId> = self.changed.iter().filter(|_| changed == 1).map(|(id, _)| *id).collect();
@@ -170,7 +170,7 @@ impl BulkActionSummary {
         } else if failure == 0 {
             all.push(lang.text("people-was-so"));
         }
-        let listed: Vec<(ResourceId, SkipReason)> = self.refused.iter().copied().take(MAX_LISTED_NAMES).collect();
+        let listed: Vec<(ResourceId, SkipReason)> = self.rejected.iter().copied().take(MAX_LISTED_NAMES).collect();
         let names = load_names(visitor, &listed.iter().map(|(id, _)| *id).collect::<Vec<_>>()).await?;
         all.extend(names.iter().zip(listed).map(|(name, (_, reason))| reason.message(lang, name)));
         if failure > MAX_LISTED_NAMES {

@@ -41,14 +41,14 @@ const ID: &str = "id";
 const MAX_USERNAME_ATTEMPTS: u32 = 100;
 
 #[derive(Template)]
-#[template(path = "person_new.html")]
+#[template(path = "user_create.html")]
 struct CreateUserPage {
     shell: PageLayout,
     csrf: String,
     by: String,
     id: String,
     inputs: Vec<FormInput>,
-    faults: FormErrors,
+    errors: FormErrors,
 }
 
 async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
@@ -90,7 +90,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
         .chain(can_email.then_some(delivery))
         .collect(),
         shell: PageLayout { failed, ..shell },
-        faults: errors,
+        errors,
     };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
@@ -126,7 +126,7 @@ async fn create_user(
     let attempts = if name.is_empty() { MAX_USERNAME_ATTEMPTS } else { 1 };
     let email = fields.emails.iter().flatten().next().map(|email| email.value.as_str()).unwrap_or_default();
     let base_name = if name.is_empty() { email.split('@').next().unwrap_or_default() } else { name };
-    let made = visitor.transact(|tx| {
+    let created = visitor.transact(|tx| {
         let name_taken = || Ok(TxDecision::NoWrite(Err(CreateUserError::NameTaken)));
         let Some(realm) = realm::get(tx, visitor.realm())? else { return name_taken() };
         for number in 1..=attempts {
@@ -140,7 +140,7 @@ async fn create_user(
         }
         name_taken()
     });
-    made.await
+    created.await
 }
 
 fn to_form_errors(lang: Lang, error: CreateUserError) -> FormErrors {

@@ -44,13 +44,13 @@ struct UserListPermissions {
 }
 
 #[derive(Template)]
-#[template(path = "people.html")]
+#[template(path = "users.html")]
 struct UserListPage {
     shell: PageLayout,
     rights: UserListPermissions,
     search: String,
     /// The hidden fields of the search form.
-    kept: Vec<(String, String)>,
+    hidden_fields: Vec<(String, String)>,
     filters: Vec<(String, String, bool)>,
     orders: Vec<(String, String, bool)>,
     count: String,
@@ -98,7 +98,7 @@ impl UserRow {
         if row.end_time_ms != 0 {
             let has_ended = row.end_time_ms <= now_ms;
             let key = if has_ended { "people-note-ended" } else { "people-note-ends" };
-            notes.push(lang.with(key, "day", time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).words));
+            notes.push(lang.with(key, "day", time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).text));
         }
         Self {
             id: user.key.1.to_string(),
@@ -191,7 +191,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let tab = |(name, .., key): (&str, ListField, bool, &str)| {
         (urls::with_parameters(call, &[("sort", name)]), lang.text(key), name == sort)
     };
-    let kept = ["only", "sort", "rows", "choose"].into_iter();
+    let preserved = ["only", "sort", "rows", "choose"].into_iter();
     let selection_form = is_selecting.then(|| BulkSelectionForm {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         fields: filter.fields().map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
@@ -202,7 +202,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     });
     let template = UserListPage {
         search: filter.search.clone(),
-        kept: kept.filter_map(|name| Some((name.to_owned(), call.query.get(name)?.to_owned()))).collect(),
+        hidden_fields: preserved.filter_map(|name| Some((name.to_owned(), call.query.get(name)?.to_owned()))).collect(),
         filters: UserCategory::ALL
             .into_iter()
             .filter(|_| permissions.reads)

@@ -8,7 +8,7 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{StoredRecord, TxDecision};
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Form, Services};
+use woad_http::{Form, Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::realm::{self, ProfileField, ProfileFields};
 use woad_identity::user::{self, Email, Provenance, UpdateUserError, User, UserPatch, Users};
@@ -24,6 +24,7 @@ use woad_ui::menu::MenuSection;
 use woad_ui::page;
 
 use super::detail::{href, load_user, user_label};
+use crate::path::IdPath;
 
 /// A field of the profile form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -153,18 +154,18 @@ fn with_primary_email(user: &User, value: &str) -> Vec<Email> {
 }
 
 #[derive(Template)]
-#[template(path = "person_profile.html")]
+#[template(path = "user_profile.html")]
 struct EditProfilePage {
     shell: PageLayout,
     csrf: String,
     by: String,
     name: String,
     href: String,
-    seen: Vec<FormInput>,
+    primary: Vec<FormInput>,
     more: Vec<FormInput>,
     /// Whether the collapsed fields are expanded because they need attention.
     opened: bool,
-    faults: FormErrors,
+    errors: FormErrors,
 }
 
 fn build_input(
@@ -208,11 +209,11 @@ async fn render(
         by: visitor.user_id().to_string(),
         name: user_label(user),
         href: href(user.key.1),
-        seen: inputs(&PRIMARY_FIELDS),
+        primary: inputs(&PRIMARY_FIELDS),
         more: inputs(&COLLAPSED_FIELDS),
         opened: visitor.is_redisplay() || COLLAPSED_FIELDS.iter().any(|(_, id, _)| errors.has(id)),
         shell: PageLayout { failed, ..shell },
-        faults: errors,
+        errors,
     };
     Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
@@ -264,17 +265,23 @@ fn to_form_errors(lang: Lang, error: UpdateUserError) -> FormErrors {
 }
 
 /// `GET /people/{id}/profile`.
-pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let user = load_user(&visitor).await?;
+    let user = load_user(&visitor, &path).await?;
     visitor.read(|view| visitor.authorize_read(view, Permission::UpdateUser(user.key.1)).map(|_| ())).await?;
     render(&visitor, &user, FormErrors::empty()).await
 }
 
 /// `POST /people/{id}/profile`.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let user = load_user(&visitor).await?;
+    let user = load_user(&visitor, &path).await?;
     if visitor.is_redisplay() {
         return render(&visitor, &user, FormErrors::empty()).await;
     }

@@ -22,14 +22,14 @@ fn fixture_with_atlas() -> ConsoleFixture {
     fixture
 }
 
-fn join_atlas(fixture: &ConsoleFixture, user: UserId, span: Option<MembershipPeriod>) {
+fn join_atlas(fixture: &ConsoleFixture, user: UserId, period: Option<MembershipPeriod>) {
     let by = Provenance::Administrator;
-    fixture.run_operation(|tx| group::add_member(tx, &vo(), user, ATLAS, span, by, &Caller::system()));
+    fixture.run_operation(|tx| group::add_member(tx, &vo(), user, ATLAS, period, by, &Caller::system()));
 }
 
 /// Returns the expiry of a user's membership in atlas, or `None` if they are not a member.
 fn membership_expiry(fixture: &ConsoleFixture, user: UserId) -> Option<u64> {
-    fixture.read_as_system(|reader| Ok(reader.membership(user, ATLAS)?.map(|one| one.row.ends_ms)))
+    fixture.read_as_system(|reader| Ok(reader.membership(user, ATLAS)?.map(|item| item.row.ends_ms)))
 }
 
 fn load_user(fixture: &ConsoleFixture, id: UserId) -> User {
@@ -140,8 +140,8 @@ async fn bulk_action_on_all_matches_is_confirmed_again_when_they_change() {
         "{}",
         list.text
     );
-    let nobody = ada.submit_form_to(url, &list, "/people", &[("act", "suspend")]).await;
-    assert!(follow_redirect(&ada, &nobody).await.contains_text("Nobody was chosen, and nothing was done."));
+    let unknown = ada.submit_form_to(url, &list, "/people", &[("act", "suspend")]).await;
+    assert!(follow_redirect(&ada, &unknown).await.contains_text("Nobody was chosen, and nothing was done."));
     let prompt = ada.submit_form_to(url, &list, "/people", &[("act", "suspend"), ("all", "true")]).await;
     assert!(prompt.contains_text("Suspend 12 people?") && prompt.contains_text("with “KAI”"), "{}", prompt.text);
     assert!(is_active(&fixture, UserId([1; 16])), "nothing happens before the answer");

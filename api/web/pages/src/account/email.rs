@@ -4,8 +4,8 @@
 use axum::response::Response;
 use raft_store_core::TxDecision;
 use woad_enrolment::email_change::{self, ConfirmEmailChangeError, PendingEmailChange, RequestEmailChangeError};
-use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Services, WithPath};
 use woad_identity::realm;
 use woad_identity::text::trim;
 use woad_identity::user::limits;
@@ -20,6 +20,7 @@ use crate::form_errors::FormErrors;
 use crate::html::{message_with_text, plain};
 use crate::input::{FormInput, InputKind};
 use crate::page;
+use crate::path::SecretPath;
 
 const EMAIL: &str = "email";
 
@@ -33,12 +34,12 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     };
     let prompt = ConfirmationPrompt {
         title: lang.text("account-email-change"),
-        words: vec![match current {
+        text: vec![match current {
             Some(current) => message_with_text(lang, "account-email-words", "address", &current.value),
             None => plain(&lang.text("account-email-first")),
         }],
         inputs: vec![email],
-        faults: errors,
+        errors,
         submit: lang.text("account-email-submit"),
         action: "/account/email".to_owned(),
         back: "/account".to_owned(),
@@ -91,16 +92,13 @@ pub(crate) async fn request_change(services: Services, call: PageCall) -> Result
     render(&visitor, FormErrors::single(EMAIL, lang.text(key))).await
 }
 
-fn link_secret(visitor: &AuthenticatedRequest) -> &str {
-    visitor.path_param(0)
-}
-
 /// Loads the email change that the link refers to, if the link is valid. A user who is signed in to another account is
 /// redirected with a message.
 async fn load_pending_change(
     visitor: &AuthenticatedRequest,
+    path: &SecretPath,
 ) -> Result<Result<PendingEmailChange, Response>, PageError> {
-    let found = visitor.read(|view| email_change::validate_link(view, visitor.realm(), link_secret(visitor))).await?;
+    let found = visitor.read(|view| email_change::validate_link(view, visitor.realm(), &path.secret)).await?;
     let change = found.ok_or_else(|| visitor.page.fail(PageErrorKind::InvalidLink))?;
     if change.user_id == visitor.user_id() {
         return Ok(Ok(change));
@@ -111,9 +109,12 @@ async fn load_pending_change(
 }
 
 /// Handles `GET /account/email/{secret}`. Opening the link changes nothing, because email filters open links too.
-pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn show_link(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, SecretPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let change = match load_pending_change(&visitor).await? {
+    let change = match load_pending_change(&visitor, &path).await? {
         Ok(change) => change,
         Err(redirect) => return Ok(redirect),
     };
@@ -121,7 +122,7 @@ pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Resp
     let old = visitor.session.user().row.primary_email().filter(|old| old.value != change.address);
     let prompt = ConfirmationPrompt {
         title: lang.text("account-email-confirm-title"),
-        words: [
+        text: [
             Some(message_with_text(lang, "account-email-confirm", "address", &change.address)),
             old.map(|old| message_with_text(lang, "account-email-old", "address", &old.value)),
         ]
@@ -129,7 +130,7 @@ pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Resp
         .flatten()
         .collect(),
         submit: lang.text("account-email-confirm-submit"),
-        action: format!("/account/email/{}", link_secret(&visitor)),
+        action: format!("/account/email/{}", path.secret),
         back: "/account".to_owned(),
         ..ConfirmationPrompt::default()
     };
@@ -137,17 +138,20 @@ pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Resp
 }
 
 /// Handles `POST /account/email/{secret}`.
-pub(crate) async fn confirm(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn confirm(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, SecretPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     if visitor.is_redisplay() {
-        return Ok(page::see_other(&format!("/account/email/{}", link_secret(&visitor))));
+        return Ok(page::see_other(&format!("/account/email/{}", path.secret)));
     }
     let (lang, random) = (visitor.lang(), visitor.page.random()?);
     let confirmed = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, visitor.realm())? else {
             return Ok(TxDecision::NoWrite(Err(ConfirmEmailChangeError::InvalidLink)));
         };
-        email_change::confirm(tx, &realm, link_secret(&visitor), random, &visitor.caller)
+        email_change::confirm(tx, &realm, &path.secret, random, &visitor.caller)
     });
     let outcome = match confirmed.await? {
         Ok(user) => {

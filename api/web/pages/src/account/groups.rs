@@ -33,7 +33,7 @@ const MAX_LISTED_REQUESTS: usize = 20;
 #[template(path = "own_groups.html")]
 struct OwnGroupsPage {
     shell: PageLayout,
-    faults: FormErrors,
+    errors: FormErrors,
     csrf: String,
     by: String,
     groups: Vec<GroupRow>,
@@ -99,7 +99,7 @@ pub(super) async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -
     let template = visitor.read(|view| build_page(visitor, view, &errors)).await?;
     let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
     let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(status, &OwnGroupsPage { shell, faults: errors, ..template }))
+    Ok(page::render_console(status, &OwnGroupsPage { shell, errors, ..template }))
 }
 
 fn build_page(
@@ -136,7 +136,7 @@ fn build_page(
             outcome: shell.outcome.or_else(|| message_key.map(|key| FlashMessage::success(lang.text(key)))),
             ..shell
         },
-        faults: FormErrors::empty(),
+        errors: FormErrors::empty(),
         ending: groups.iter().any(|group| group.until.is_some()),
         paging: Pagination::new(lang, call, groups.len()),
         groups: groups.into_iter().skip(range.start).take(range.len()).collect(),

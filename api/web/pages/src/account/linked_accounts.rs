@@ -43,7 +43,7 @@ async fn render_link_confirmation(
     let lang = visitor.lang();
     let prompt = ConfirmationPrompt {
         title: lang.with("provider-link-title", "provider", identity.provider.as_str()),
-        words: vec![message_with_two_texts(
+        text: vec![message_with_two_texts(
             lang,
             "provider-link-words",
             ("name", identity.display_label()),
@@ -95,7 +95,7 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
     if visitor.is_redisplay() || !visitor.has_confirmed(fingerprint) {
         let prompt = ConfirmationPrompt {
             title: lang.text("account-login-remove-title"),
-            words: vec![message_with_text(lang, "account-login-remove-words", "issuer", &login.issuer)],
+            text: vec![message_with_text(lang, "account-login-remove-words", "issuer", &login.issuer)],
             submit: lang.text("account-identity-remove"),
             action: "/account/logins/remove".to_owned(),
             fields: [ISSUER, SUBJECT].map(|name| (name.to_owned(), submitted(name).to_owned())).into(),

@@ -37,7 +37,7 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
         Err(errors) => {
             return render(
                 &visitor,
-                AccountPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..AccountPageState::default() },
+                AccountPageState { status: StatusCode::BAD_REQUEST, errors, ..AccountPageState::default() },
             )
             .await;
         }
@@ -47,11 +47,8 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
         Err(throttled) => {
             login::record_rejection(visit, RejectionKind::SignInDelayed, Some(user.key.1));
             let error = Some(time_format::try_later_message(visit.lang, throttled.retry_after));
-            let state = AccountPageState {
-                status: StatusCode::TOO_MANY_REQUESTS,
-                refusal: error,
-                ..AccountPageState::default()
-            };
+            let state =
+                AccountPageState { status: StatusCode::TOO_MANY_REQUESTS, error, ..AccountPageState::default() };
             let mut response = render(&visitor, state).await?;
             page::set_retry_after(&mut response, throttled.retry_after);
             return Ok(response);
@@ -63,7 +60,7 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
         let errors = FormErrors::single(CURRENT, visit.lang.text("account-wrong-password"));
         return render(
             &visitor,
-            AccountPageState { status: StatusCode::FORBIDDEN, faults: errors, ..AccountPageState::default() },
+            AccountPageState { status: StatusCode::FORBIDDEN, errors, ..AccountPageState::default() },
         )
         .await;
     }
@@ -71,7 +68,7 @@ pub(crate) async fn change_password(services: Services, call: PageCall) -> Resul
         let errors = FormErrors::single("password", visit.lang.text("password-temporary"));
         return render(
             &visitor,
-            AccountPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..AccountPageState::default() },
+            AccountPageState { status: StatusCode::BAD_REQUEST, errors, ..AccountPageState::default() },
         )
         .await;
     }

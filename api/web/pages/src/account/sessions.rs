@@ -20,7 +20,7 @@ pub(super) struct SessionRow {
     pub(super) device: String,
     pub(super) address: String,
     pub(super) began: FormattedTime,
-    pub(super) seen: FormattedTime,
+    pub(super) last_seen: FormattedTime,
     /// The last activity as text, such as "active 3 minutes ago".
     pub(super) active: String,
 }
@@ -36,7 +36,7 @@ impl SessionRow {
             device: user_agent::display_name(&row.user_agent).unwrap_or_else(|| lang.text("account-session-unknown")),
             address: row.address.clone(),
             began: time_format::format_date_time(lang, row.created_ms),
-            seen: time_format::format_date_time(lang, row.last_seen_ms),
+            last_seen: time_format::format_date_time(lang, row.last_seen_ms),
             active: if this || idle < 60 {
                 lang.text("account-session-now")
             } else {

@@ -33,10 +33,10 @@ struct AccountPage {
     shell: PageLayout,
     /// An error that does not concern the new password.
     wrong: Option<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
     csrf: String,
-    person: UserSummary,
+    user: UserSummary,
     /// The user's status regarding the acceptable use policy, if the realm has one.
     rules: Option<String>,
     /// That status, if the user has to sign soon.
@@ -61,7 +61,7 @@ struct AccountPage {
 impl AccountPage {
     /// Returns whether the password form is expanded, which it is when it has errors.
     const fn should_focus_password(&self) -> bool {
-        self.refusal.is_some() || !self.faults.is_empty()
+        self.error.is_some() || !self.errors.is_empty()
     }
 }
 
@@ -72,8 +72,8 @@ pub(crate) struct AccountPageState {
     /// An error that does not concern the new password.
     pub(crate) wrong: Option<String>,
     /// The reason why a new password was rejected.
-    pub(crate) refusal: Option<String>,
-    pub(crate) faults: FormErrors,
+    pub(crate) error: Option<String>,
+    pub(crate) errors: FormErrors,
 }
 
 /// Returns the success message for the action in the `success_message` query parameter.
@@ -104,11 +104,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
 pub(crate) async fn render(visitor: &AuthenticatedRequest, state: AccountPageState) -> Result<Response, PageError> {
     let template = visitor.read(|view| build_page(visitor, view)).await?;
     let shell = PageLayout { failed: state.status.is_client_error(), ..template.shell };
-    let AccountPageState { status, wrong: general_error, refusal: error, faults: errors } = state;
-    Ok(page::render_console(
-        status,
-        &AccountPage { shell, wrong: general_error, refusal: error, faults: errors, ..template },
-    ))
+    let AccountPageState { status, wrong: general_error, error, errors } = state;
+    Ok(page::render_console(status, &AccountPage { shell, wrong: general_error, error, errors, ..template }))
 }
 
 fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<AccountPage, AbortError> {
@@ -119,12 +116,12 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Account
     let aup = aup::get(view, &realm.key)?.map(|aup| signature_status(lang, &aup, &user.row, view.now()));
     Ok(AccountPage {
         wrong: None,
-        refusal: None,
-        faults: FormErrors::empty(),
+        error: None,
+        errors: FormErrors::empty(),
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        person: UserSummary::new(lang, &user.row, &access.user_roles(user)?, access.has_password(id)?),
-        rules_due: aup.as_ref().filter(|aup| aup.is_due).map(|aup| aup.words.clone()),
-        rules: aup.filter(|aup| !aup.is_due).map(|aup| aup.words),
+        user: UserSummary::new(lang, &user.row, &access.user_roles(user)?, access.has_password(id)?),
+        rules_due: aup.as_ref().filter(|aup| aup.is_due).map(|aup| aup.text.clone()),
+        rules: aup.filter(|aup| !aup.is_due).map(|aup| aup.text),
         can_edit: profile::is_editable(&realm.row),
         can_move: email_change::is_available(&realm.row),
         factors: factor::is_available(view).then_some(FactorsView::new(lang, &access.factors(id)?)),

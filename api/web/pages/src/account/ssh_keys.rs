@@ -48,9 +48,9 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     ];
     let prompt = ConfirmationPrompt {
         title: lang.text("account-key-add"),
-        words: vec![plain(&lang.text("account-key-words"))],
+        text: vec![plain(&lang.text("account-key-words"))],
         inputs,
-        faults: errors,
+        errors,
         submit: lang.text("account-key-add"),
         action: "/account/ssh-keys".to_owned(),
         back: "/account".to_owned(),
@@ -106,7 +106,7 @@ pub(crate) async fn add(services: Services, call: PageCall) -> Result<Response, 
                 visitor.transact(|tx| user::add_ssh_key(tx, visitor.realm(), id, &new, provenance, caller)).await?;
             added.map(|_| new.key)
         }
-        Err(fault) => Err(LinkIdentityError::SshKey(fault)),
+        Err(failure) => Err(LinkIdentityError::SshKey(failure)),
     };
     match added {
         Ok(key) => {

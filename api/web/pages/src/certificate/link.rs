@@ -8,7 +8,7 @@ use woad_http::page::{CsrfCheckedCall, PageCall};
 use woad_identity::access;
 use woad_identity::session::LiveSession;
 use woad_identity::user::{self, CertificateIdentity, LinkIdentityError};
-use woad_ui::menu::{Menu, MenuSection as Here};
+use woad_ui::menu::{Menu, MenuSection};
 
 use super::presented::{CertificateRejection, validate_presented};
 use super::tls_port::{ReturnHost, require_certificate_port};
@@ -82,7 +82,7 @@ async fn render_link_page(
     let (realm, caller) = ((&visit.call.realm.key, visit.lang), visit.call.caller(Some(session)));
     let menu = visit.view(Freshness::Linearizable, |view| {
         let is_same_host = origin.from.is_none();
-        is_same_host.then(|| Menu::for_session(view, realm, (session, &caller), Some(Here::Account))).transpose()
+        is_same_host.then(|| Menu::for_session(view, realm, (session, &caller), Some(MenuSection::Account))).transpose()
     });
     let menu = menu.await?;
     render(visit, origin, menu, None, found.as_ref().map_err(Clone::clone), text).await

@@ -39,7 +39,7 @@ use tls_port::ReturnHost;
 struct CertificatePage {
     shell: PageLayout,
     title: String,
-    refusal: Option<CertificateRejection>,
+    error: Option<CertificateRejection>,
     certificate: Option<CertificateView>,
     question: String,
     submit: String,
@@ -87,7 +87,7 @@ async fn render(
     let template = CertificatePage {
         shell: PageLayout { failed: rejection.is_some(), menu, ..shell },
         title: lang.text(text.title),
-        refusal: rejection,
+        error: rejection,
         certificate: certificate.map(|certificate| CertificateView {
             subject: certificate.subject.to_openssl_form(),
             issuer: certificate.issuer.to_openssl_form(),

@@ -13,7 +13,7 @@ use crate::page_request::PageRequest;
 /// The reason why a certificate is rejected.
 #[derive(Clone, Debug)]
 pub(super) struct CertificateRejection {
-    pub(super) words: String,
+    pub(super) text: String,
     /// The exact error, in English as in the log, or the certificate's subject.
     pub(super) detail: Option<String>,
     /// The reason as one word, for metrics.
@@ -22,7 +22,7 @@ pub(super) struct CertificateRejection {
 
 impl CertificateRejection {
     pub(super) fn new(lang: Lang, key: &str, reason: &'static str) -> Self {
-        Self { words: lang.text(key), detail: None, reason }
+        Self { text: lang.text(key), detail: None, reason }
     }
 
     fn from_validation_error(lang: Lang, error: &ClientCertError) -> Self {
@@ -78,7 +78,7 @@ pub(super) fn validate_presented(
 /// Returns the browser's certificate, or a message explaining why it is rejected.
 pub(crate) fn browser_certificate(visit: &PageRequest) -> Result<CertificateIdentity, String> {
     match validate_presented(visit) {
-        Ok(result) => result.map_err(|(_, rejection)| rejection.words),
+        Ok(result) => result.map_err(|(_, rejection)| rejection.text),
         Err(_throttled) => Err(visit.lang.text("certificate-refused")),
     }
 }

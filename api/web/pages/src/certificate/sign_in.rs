@@ -142,12 +142,12 @@ async fn render_sign_in_page(
         login::record_rejection(visit, RejectionKind::SignIn, None);
     }
     let login = origin.url_for(&return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url));
-    let words = CertificatePageText {
+    let expected = CertificatePageText {
         title: "certificate-sign-in-title",
         question: visit.lang.with("certificate-sign-in-words", "user", user_name),
         submit: "login-submit",
         other: (login, "certificate-sign-in-other"),
     };
     let text = return_target.map(ReturnTarget::continuation);
-    render(visit, origin, None, text, found.as_ref().map_err(Clone::clone), words).await
+    render(visit, origin, None, text, found.as_ref().map_err(Clone::clone), expected).await
 }

@@ -55,5 +55,5 @@ pub(super) fn require_certificate_port(visit: &PageRequest) -> Result<Result<Ret
 fn parse_return_host(call: &PageCall, current_host: &HostName) -> Option<HostName> {
     let text = call.form.get(FROM).or_else(|| call.query.get(FROM))?;
     let from = HostName::parse(text).ok().filter(|from| from != current_host)?;
-    call.realm.row.hosts.iter().any(|own| own == from.as_str()).then_some(from)
+    call.realm.row.hosts.iter().any(|host| host == from.as_str()).then_some(from)
 }

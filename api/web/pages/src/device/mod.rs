@@ -7,10 +7,10 @@ mod approve;
 mod show;
 mod verify;
 
-pub(crate) use approve::submit as answer;
+pub(crate) use approve::submit as approve;
 pub(crate) use show::show;
 pub(crate) use verify::submit as verify;
-pub(crate) use woad_ui::language::device_page_url as address;
+pub(crate) use woad_ui::language::device_page_url as page_url;
 
 use askama::Template;
 use axum::response::Response;
@@ -40,8 +40,8 @@ const MAX_CODE_CHARS: usize = 64;
 #[template(path = "device.html")]
 struct DeviceCodeEntryPage {
     shell: PageLayout,
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
     csrf: String,
     typed: String,
     other: SwitchUserForm,
@@ -103,8 +103,8 @@ async fn render_code_entry(
     let Some(session) = session else { return redirect_to_login(visit, entered).await };
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let template = DeviceCodeEntryPage {
-        refusal: error,
-        faults: errors,
+        error,
+        errors,
         csrf: visit.bind_csrf().await?.proof,
         typed: entered.to_owned(),
         other: switch_user_form(visit, &session, entered).await?,
@@ -146,7 +146,7 @@ async fn handle_user_code_error(
             return Ok(page::see_other(&aup::page_url(Some(&continuation))));
         }
         UserCodeError::Denied(AuthorizeError::SecondFactorRequired) => {
-            return Ok(page::see_other(&factor::step_up_address(&create_continuation(visit, entered).await?)));
+            return Ok(page::see_other(&factor::step_up_url(&create_continuation(visit, entered).await?)));
         }
         UserCodeError::Denied(_) => (StatusCode::FORBIDDEN, "device-refused"),
     };

@@ -23,12 +23,12 @@ use crate::time_format::format_duration;
 use crate::{language, page};
 
 #[derive(Template)]
-#[template(path = "device_ask.html")]
+#[template(path = "device_consent.html")]
 struct DeviceConsentPage {
     shell: PageLayout,
     csrf: String,
     code: String,
-    shown: String,
+    scope_list: String,
     asks: Safe<String>,
     came: Safe<String>,
     warnings: Vec<Safe<String>>,
@@ -38,11 +38,11 @@ struct DeviceConsentPage {
 }
 
 #[derive(Template)]
-#[template(path = "device_done.html")]
+#[template(path = "device_result.html")]
 struct DeviceResultPage {
     shell: PageLayout,
     title: String,
-    words: String,
+    text: String,
 }
 
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -102,7 +102,7 @@ async fn render_consent(
     let template = DeviceConsentPage {
         csrf: visit.bind_csrf().await?.proof,
         code: code.to_string(),
-        shown: prompt.scopes.to_string(),
+        scope_list: prompt.scopes.to_string(),
         asks: message_with_text(lang, "device-asks", "client", client_summary::display_name(&prompt.client)),
         came: describe_origin(visit, prompt, now),
         warnings: client_summary::render_warning(lang, &prompt.client, &shell.organisation).into_iter().collect(),
@@ -134,6 +134,6 @@ async fn render_result(visit: &PageRequest, allowed: bool) -> Result<Response, P
     let (title, message_key) =
         if allowed { ("device-allowed-title", "device-allowed") } else { ("device-denied-title", "device-denied") };
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    let template = DeviceResultPage { title: lang.text(title), words: lang.text(message_key), shell };
+    let template = DeviceResultPage { title: lang.text(title), text: lang.text(message_key), shell };
     Ok(page::render(StatusCode::OK, &template))
 }

@@ -5,7 +5,7 @@ use http::StatusCode;
 use woad_http::Services;
 use woad_http::page::CsrfCheckedCall;
 
-use super::{address, render_code_entry, truncate_code};
+use super::{page_url, render_code_entry, truncate_code};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::page;
@@ -18,5 +18,5 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         let errors = FormErrors::single("user_code", visit.lang.text("device-need-code"));
         return render_code_entry(&visit, StatusCode::BAD_REQUEST, "", None, errors).await;
     }
-    Ok(page::see_other(&address(&entered)))
+    Ok(page::see_other(&page_url(&entered)))
 }

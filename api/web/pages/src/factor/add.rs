@@ -28,12 +28,12 @@ use crate::{language, login, page};
 const CODE: &str = "code";
 
 #[derive(Template)]
-#[template(path = "factor_new.html")]
+#[template(path = "factor_add.html")]
 struct AddFactorPage {
     shell: PageLayout,
-    words: Safe<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    text: Safe<String>,
+    error: Option<String>,
+    errors: FormErrors,
     csrf: String,
     passkeys: PasskeyOffer,
     qr: Option<QrCode>,
@@ -58,7 +58,7 @@ async fn render(
     let (user, existing) = (&sign_in.pending.user, &sign_in.factors.passkeys);
     let passkeys = if existing.len() < MAX_PASSKEYS {
         let ceremony = PasskeyCeremony { browser: &sign_in.token, existing, new_for: Some(user) };
-        PasskeyOffer::prepare(visit, ceremony, sign_in.onwards.as_ref()).await?
+        PasskeyOffer::prepare(visit, ceremony, sign_in.next.as_ref()).await?
     } else {
         PasskeyOffer::None
     };
@@ -67,9 +67,9 @@ async fn render(
     let message_key = if is_voluntary { "factor-add-words" } else { "factor-required-words" };
     let chars: Vec<char> = seed.reveal().chars().collect();
     let template = AddFactorPage {
-        words: message_with_text(visit.lang, message_key, "user", &user.row.user_name),
-        refusal: error,
-        faults: errors,
+        text: message_with_text(visit.lang, message_key, "user", &user.row.user_name),
+        error,
+        errors,
         csrf: visit.bind_csrf_to(&sign_in.token).await?.proof,
         passkeys,
         qr: QrCode::encode(&seed.provisioning_uri(&shell.organisation, &user.row.user_name)),
@@ -120,7 +120,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Err(AddFactorStepError::InvalidSignIn(_)) => return Ok(sign_in_expired()),
         Err(AddFactorStepError::AddFailed(reason)) => return reject(&visit, &sign_in, reason).await,
     };
-    let finished = login::finish(&visit, &next_token, sign_in.onwards.as_ref()).await;
+    let finished = login::finish(&visit, &next_token, sign_in.next.as_ref()).await;
     if !is_first {
         return finished;
     }

@@ -8,7 +8,7 @@ use http::StatusCode;
 use raft_store_core::Freshness;
 use woad_enrolment::first_factor::{self, FactorLinkError};
 use woad_http::page::PageCall;
-use woad_http::{Services, cookie};
+use woad_http::{Services, WithPath, cookie};
 use woad_identity::access_blocker::AccessBlocker;
 use woad_identity::opaque::{OpaqueToken, TokenHash};
 use woad_identity::pending;
@@ -20,14 +20,15 @@ use crate::error::PageError;
 use crate::html::{message_with_text, plain};
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
+use crate::path::SecretPath;
 use crate::{login, page};
 
 #[derive(Template)]
-#[template(path = "factor_mail.html")]
+#[template(path = "factor_email.html")]
 struct FactorEmailPage {
     shell: PageLayout,
-    words: Safe<String>,
-    refusal: Option<String>,
+    text: Safe<String>,
+    error: Option<String>,
     sent: bool,
     csrf: String,
 }
@@ -40,8 +41,8 @@ pub(super) async fn render(
 ) -> Result<Response, PageError> {
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let template = FactorEmailPage {
-        words: message_with_text(visit.lang, "factor-required-words", "user", &sign_in.pending.user.row.user_name),
-        refusal: error,
+        text: message_with_text(visit.lang, "factor-required-words", "user", &sign_in.pending.user.row.user_name),
+        error,
         sent: visit.call.query.has("sent"),
         csrf: visit.bind_csrf_to(&sign_in.token).await?.proof,
         shell: PageLayout { failed: !status.is_success(), ..shell },
@@ -71,9 +72,12 @@ pub(crate) async fn send(services: Services, call: PageCall) -> Result<Response,
 
 /// Handles `GET /login/factor/mail/{secret}`. Opening the link can take effect immediately, because an email scanner
 /// lacks the sign-in cookie.
-pub(crate) async fn open(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn open(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, SecretPath>,
+) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
-    let secret = visit.call.path.first().map(String::as_str).unwrap_or_default();
+    let secret = path.secret.as_str();
     let next_token = OpaqueToken::from_random(&visit.random()?);
     if let Some(token) = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented) {
         let opened = visit.transact(|tx| {
@@ -93,8 +97,8 @@ pub(crate) async fn open(services: Services, call: PageCall) -> Result<Response,
     let lang = visit.lang;
     let message = PageMessage {
         title: lang.text("factor-add"),
-        words: vec![plain(&lang.text("factor-mail-elsewhere"))],
-        onwards: Some(("/login".to_owned(), lang.text("login-title"))),
+        text: vec![plain(&lang.text("factor-mail-elsewhere"))],
+        next: Some(("/login".to_owned(), lang.text("login-title"))),
     };
     message::render(&visit, StatusCode::GONE, message).await
 }

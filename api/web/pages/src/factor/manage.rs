@@ -74,7 +74,7 @@ async fn require_confirmation(
     let lang = visitor.lang();
     let prompt = ConfirmationPrompt {
         title: lang.text(title),
-        words: vec![plain(&lang.text(description))],
+        text: vec![plain(&lang.text(description))],
         submit: lang.text(submit),
         action: action.to_owned(),
         fields: visitor

@@ -12,8 +12,8 @@ mod step_up;
 mod verify;
 
 pub(crate) use add::{show as show_new, submit as add};
-pub(crate) use email_link::{open as open_mail, send as send_mail};
+pub(crate) use email_link::{open as open_email_link, send as send_email_link};
 pub(crate) use manage::{FactorsView, remove, renew_recovery_codes};
-pub(crate) use passkey::{is_available as passkey_offered, show as show_passkey, submit as sign_in_with_passkey};
-pub(crate) use step_up::{begin_adding, page_url as step_up_address, step_up};
+pub(crate) use passkey::{is_available as is_passkey_available, show as show_passkey, submit as sign_in_with_passkey};
+pub(crate) use step_up::{begin_adding, page_url as step_up_url, step_up};
 pub(crate) use verify::{show, submit};

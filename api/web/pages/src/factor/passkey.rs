@@ -28,7 +28,7 @@ use crate::{language, login, page};
 #[template(path = "passkey.html")]
 struct PasskeyLoginPage {
     shell: PageLayout,
-    refusal: Option<String>,
+    error: Option<String>,
     csrf: String,
     options: String,
     continuation: Option<String>,
@@ -87,7 +87,7 @@ async fn render(
     };
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let template = PasskeyLoginPage {
-        refusal: error,
+        error,
         csrf: visit.bind_csrf_to(&browser).await?.proof,
         options,
         continuation: return_target.map(|return_target| return_target.continuation().to_owned()),

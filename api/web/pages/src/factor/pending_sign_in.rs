@@ -21,7 +21,7 @@ pub(super) struct PendingFactorStep {
     pub(super) factors: UserFactors,
     /// Whether the user must first open a link sent by email.
     pub(super) needs_email_link: bool,
-    pub(super) onwards: Option<ReturnTarget>,
+    pub(super) next: Option<ReturnTarget>,
 }
 
 impl PendingFactorStep {
@@ -39,7 +39,7 @@ impl PendingFactorStep {
                 factors: pending.factors(view)?,
                 needs_email_link: pending::needs_email_confirmation(view, &realm, &pending)?,
                 // An expired return target does not invalidate the sign-in.
-                onwards: ReturnTarget::open(view, &realm, &pending.record.return_to)?,
+                next: ReturnTarget::open(view, &realm, &pending.record.return_to)?,
                 pending,
             }))
         });
@@ -49,7 +49,7 @@ impl PendingFactorStep {
             Some(other) => return Err(PageError::from_response(page::see_other(login::required_action_path(other)))),
             None => return Err(PageError::from_response(sign_in_expired())),
         }
-        if let Some(return_target) = &sign_in.onwards {
+        if let Some(return_target) = &sign_in.next {
             visit.set_language(return_target.ui_locales());
         }
         Ok(sign_in)
@@ -62,7 +62,7 @@ impl PendingFactorStep {
 
     /// Returns whether this sign-in's forms may redirect to a client.
     pub(super) fn redirects_to_client(&self) -> bool {
-        self.onwards.as_ref().and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client)
+        self.next.as_ref().and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client)
     }
 }
 

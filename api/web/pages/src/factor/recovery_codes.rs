@@ -17,7 +17,7 @@ use crate::page_request::PageRequest;
 struct RecoveryCodesPage {
     shell: PageLayout,
     codes: Vec<String>,
-    onwards: String,
+    next: String,
 }
 
 /// Shows the codes in place of a redirect, keeping the redirect's cookies and linking to its target.
@@ -33,7 +33,7 @@ pub(super) async fn render_before_redirect(
     let template = RecoveryCodesPage {
         shell: PageLayout { languages: Vec::new(), ..shell },
         codes: codes.reveal(),
-        onwards: next_url,
+        next: next_url,
     };
     let mut response = page::render(StatusCode::OK, &template);
     for cookie in redirect.headers().get_all(SET_COOKIE) {

@@ -31,9 +31,9 @@ const RECOVERY: &str = "recovery";
 #[template(path = "factor.html")]
 struct VerifyFactorPage {
     shell: PageLayout,
-    words: Safe<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    text: Safe<String>,
+    error: Option<String>,
+    errors: FormErrors,
     csrf: String,
     has_app: bool,
     has_recovery_codes: bool,
@@ -53,13 +53,13 @@ async fn render(
         PasskeyOffer::None
     } else {
         let ceremony = PasskeyCeremony { browser: &sign_in.token, existing: &factors.passkeys, new_for: None };
-        PasskeyOffer::prepare(visit, ceremony, sign_in.onwards.as_ref()).await?
+        PasskeyOffer::prepare(visit, ceremony, sign_in.next.as_ref()).await?
     };
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let template = VerifyFactorPage {
-        words: message_with_text(lang, "factor-words", "user", &sign_in.pending.user.row.user_name),
-        refusal: error,
-        faults: errors,
+        text: message_with_text(lang, "factor-words", "user", &sign_in.pending.user.row.user_name),
+        error,
+        errors,
         csrf: visit.bind_csrf_to(&sign_in.token).await?.proof,
         has_app: factors.app.is_some(),
         has_recovery_codes: !factors.recovery_codes.is_empty(),
@@ -87,14 +87,14 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         return Ok(switched);
     }
     let mut visit = PageRequest::new(services, call);
-    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorNotShown).await?;
+    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorNotVerified).await?;
     render(&visit, &sign_in, (StatusCode::OK, None), FormErrors::empty()).await
 }
 
 /// Handles `POST /login/factor`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let mut visit = PageRequest::new(services, call);
-    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorNotShown).await?;
+    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorNotVerified).await?;
     if !sign_in.has_valid_csrf(&visit).await? {
         let error = Some(visit.lang.text("shell-expired"));
         return render(&visit, &sign_in, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
@@ -110,7 +110,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         pending::verify_factor(tx, &realm, &sign_in.token, presented, next_token.hash(), &caller)
     });
     match result.await? {
-        Ok(()) => login::finish(&visit, &next_token, sign_in.onwards.as_ref()).await,
+        Ok(()) => login::finish(&visit, &next_token, sign_in.next.as_ref()).await,
         Err(VerifyFactorStepError::InvalidSignIn(_)) => Ok(sign_in_expired()),
         Err(VerifyFactorStepError::VerificationFailed(reason)) => reject(&visit, &sign_in, field, reason).await,
     }

@@ -14,8 +14,8 @@ use http::header::SET_COOKIE;
 use raft_store_core::Freshness;
 use woad_enrolment::group_request::display_name;
 use woad_enrolment::invitation::{self, ResolvedInvitation};
-use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Services, WithPath};
 use woad_identity::opaque::TokenHash;
 use woad_identity::session::LiveSession;
 
@@ -25,6 +25,7 @@ use crate::html::{message_with_text, message_with_two_texts};
 use crate::i18n::Lang;
 use crate::layout::PageLayout;
 use crate::page_request::PageRequest;
+use crate::path::TokenPath;
 use crate::register::{RegistrationForm, RegistrationFormSpec, RegistrationPrefill};
 use crate::switch_user::SwitchUserForm;
 use crate::{emailed_link, language, login_redirect, page};
@@ -33,9 +34,9 @@ use crate::{emailed_link, language, login_redirect, page};
 #[template(path = "invitation.html")]
 struct InvitationPage {
     shell: PageLayout,
-    words: Safe<String>,
+    text: Safe<String>,
     groups: Vec<String>,
-    refusal: Option<String>,
+    error: Option<String>,
     csrf: String,
     action: String,
     visitor: Invitee,
@@ -71,8 +72,8 @@ impl InvitationPage {
     }
 }
 
-async fn load_invitation(visit: &PageRequest) -> Result<(TokenHash, ResolvedInvitation), PageError> {
-    let hash = emailed_link::token_hash(visit)?;
+async fn load_invitation(visit: &PageRequest, path: &TokenPath) -> Result<(TokenHash, ResolvedInvitation), PageError> {
+    let hash = emailed_link::token_hash(visit, path)?;
     let realm = &visit.call.realm.key;
     let found = visit.view(Freshness::Linearizable, |view| invitation::find_by_token(view, realm, &hash)).await?;
     found.map(|invite| (hash, invite)).ok_or_else(|| visit.fail(PageErrorKind::InvalidLink))
@@ -134,9 +135,9 @@ async fn render(
             Invitee::Anonymous { form: Box::new(form), login: format!("/login?continue={continuation}") }
         };
         Ok(InvitationPage {
-            words: render_introduction(lang, invite, &shell.organisation),
+            text: render_introduction(lang, invite, &shell.organisation),
             groups: invite.groups.clone(),
-            refusal: error.clone(),
+            error: error.clone(),
             csrf: binding.proof.clone(),
             action: action.clone(),
             visitor: invitee,
@@ -151,19 +152,25 @@ async fn render(
 }
 
 /// Handles `GET /invitation/{token}`.
-pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, TokenPath>,
+) -> Result<Response, PageError> {
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
     let visit = PageRequest::new(services, call);
-    let (_, invite) = load_invitation(&visit).await?;
+    let (_, invite) = load_invitation(&visit, &path).await?;
     render(&visit, &invite, (StatusCode::OK, None), FormErrors::empty()).await
 }
 
 /// Handles `POST /invitation/{token}`.
-pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, TokenPath>,
+) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
-    let (hash, invite) = load_invitation(&visit).await?;
+    let (hash, invite) = load_invitation(&visit, &path).await?;
     if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
         let error = Some(visit.lang.text("register-expired"));
         return render(&visit, &invite, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;

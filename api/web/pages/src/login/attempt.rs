@@ -109,7 +109,7 @@ pub(super) async fn sign_in(
     let proof =
         match woad_connectors::verify_password(&source_context, account, (&mut attempt, hash_slot), password).await {
             Ok(proof) => proof,
-            Err(fault) if fault.is_internal() => return Err(visit.unavailable(fault)),
+            Err(failure) if failure.is_internal() => return Err(visit.unavailable(failure)),
             Err(_) => return Ok(Err(LoginError::SourceUnavailable)),
         };
     let (token, session) = new_session(visit, vec![Amr::Password], continuation)?;

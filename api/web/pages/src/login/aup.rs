@@ -3,14 +3,15 @@
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, Timestamp};
+use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Services, cookie};
 use woad_identity::access_blocker::AccessBlocker;
 use woad_identity::aup::{AcceptableUsePolicy, SignAupError};
-use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity::pending::{self, LivePendingSignIn, SignAupStepError};
+use woad_identity::opaque::OpaqueToken;
+use woad_identity::pending::{self, SignAupStepError};
 
 use super::choose_password::finish;
+use super::pending_step::PendingStep;
 use crate::aup::{SignAupForm, load_current, parse_version, render};
 use crate::error::PageError;
 use crate::page_request::PageRequest;
@@ -19,39 +20,15 @@ use crate::{language, page};
 
 const PATH: &str = "/login/rules";
 
-/// The pending sign-in in this browser that waits for a signature.
-struct PendingAupStep {
-    token: TokenHash,
-    pending: LivePendingSignIn,
-    rules: AcceptableUsePolicy,
-    onwards: Option<ReturnTarget>,
-    now: Timestamp,
-}
+/// A pending sign-in that waits for a signature, with the policy and the current time.
+type PendingAupStep = PendingStep<(AcceptableUsePolicy, Timestamp)>;
 
 async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingAupStep>, PageError> {
-    let presented = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented);
-    let Some(token) = presented else { return Ok(None) };
-    let found = visit
-        .view(Freshness::Linearizable, |view| {
-            let Ok(pending) = pending::validate(view, &visit.call.realm.key, &token)? else { return Ok(None) };
-            let aup =
-                load_current(view, visit)?.filter(|_| pending.required_action == Some(AccessBlocker::RulesUnsigned));
-            let Some(aup) = aup else { return Ok(None) };
-            // An expired return target does not invalidate the sign-in.
-            let return_target = ReturnTarget::open(view, &visit.call.realm, &pending.record.return_to)?;
-            Ok(Some(PendingAupStep {
-                token,
-                pending,
-                rules: aup,
-                onwards: return_target,
-                now: raft_store_core::Read::now(view),
-            }))
-        })
-        .await?;
-    if let Some(return_target) = found.as_ref().and_then(|step| step.onwards.as_ref()) {
-        visit.set_language(return_target.ui_locales());
-    }
-    Ok(found)
+    PendingStep::load(visit, |view, visit, pending| {
+        let aup = load_current(view, visit)?.filter(|_| pending.required_action == Some(AccessBlocker::AupUnsigned));
+        Ok(aup.map(|aup| (aup, raft_store_core::Read::now(view))))
+    })
+    .await
 }
 
 async fn render_form(
@@ -59,14 +36,14 @@ async fn render_form(
     step: &PendingAupStep,
     status_and_error: (StatusCode, Option<String>),
 ) -> Result<Response, PageError> {
-    let request = step.onwards.as_ref().and_then(ReturnTarget::request);
+    let request = step.next.as_ref().and_then(ReturnTarget::request);
+    let (aup, now) = &step.details;
     let form = SignAupForm {
         // The form is bound to this sign-in, because another user may start one in the same browser.
         csrf: visit.bind_csrf_to(&step.token).await?.proof,
-        ..SignAupForm::new(visit.lang, PATH, &step.pending.user.row, &step.rules, step.now)
+        ..SignAupForm::new(visit.lang, PATH, &step.pending.user.row, aup, *now)
     };
-    render(visit, &step.rules, Ok(form), status_and_error, request.is_some_and(|request| request.redirects_to_client))
-        .await
+    render(visit, aup, Ok(form), status_and_error, request.is_some_and(|request| request.redirects_to_client)).await
 }
 
 /// Handles `GET /login/rules`. Without a sign-in pending at this step, it redirects to a new one.
@@ -94,7 +71,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let (realm, token) = (&visit.call.realm.key, &step.token);
     let signed = visit.transact(|tx| pending::sign_aup(tx, realm, token, version, next_token.hash(), &caller)).await?;
     match signed {
-        Ok(()) => finish(&visit, &next_token, step.onwards.as_ref()).await,
+        Ok(()) => finish(&visit, &next_token, step.next.as_ref()).await,
         Err(SignAupStepError::SigningFailed(SignAupError::VersionChanged)) => {
             let error = Some(visit.lang.text("rules-changed"));
             render_form(&visit, &step, (StatusCode::CONFLICT, error)).await

@@ -6,12 +6,13 @@ use raft_store_core::{Freshness, Revision, TxDecision};
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
-use woad_identity::opaque::{OpaqueToken, TokenHash};
+use woad_identity::opaque::OpaqueToken;
 use woad_identity::password::PasswordHash;
-use woad_identity::pending::{self, ChosenPassword, LivePendingSignIn};
+use woad_identity::pending::{self, ChosenPassword};
 use woad_identity::realm;
 use woad_identity::signin::SignInProgress;
 
+use super::pending_step::PendingStep;
 use super::{new_session, redirect_after_login, url_after_password_change};
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
@@ -21,31 +22,11 @@ use crate::page_request::PageRequest;
 use crate::return_target::ReturnTarget;
 use crate::{language, layout, new_password, page};
 
-/// The pending sign-in in this browser that waits for a new password.
-struct PendingPasswordStep {
-    token: TokenHash,
-    pending: LivePendingSignIn,
-    /// The temporary password.
-    temporary: (PasswordHash, Revision),
-    onwards: Option<ReturnTarget>,
-}
+/// A pending sign-in that waits for a new password, with the temporary password.
+type PendingPasswordStep = PendingStep<(PasswordHash, Revision)>;
 
 async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingPasswordStep>, PageError> {
-    let presented = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented);
-    let Some(token) = presented else { return Ok(None) };
-    let found = visit
-        .view(Freshness::Linearizable, |view| {
-            let Ok(pending) = pending::validate(view, &visit.call.realm.key, &token)? else { return Ok(None) };
-            let Some(temporary) = pending::load_temporary_password(view, &pending)? else { return Ok(None) };
-            // An expired return target does not invalidate the sign-in.
-            let return_target = ReturnTarget::open(view, &visit.call.realm, &pending.record.return_to)?;
-            Ok(Some(PendingPasswordStep { token, pending, temporary, onwards: return_target }))
-        })
-        .await?;
-    if let Some(return_target) = found.as_ref().and_then(|step| step.onwards.as_ref()) {
-        visit.set_language(return_target.ui_locales());
-    }
-    Ok(found)
+    PendingStep::load(visit, |view, _, pending| pending::load_temporary_password(view, pending)).await
 }
 
 async fn render(
@@ -55,10 +36,10 @@ async fn render(
     errors: FormErrors,
 ) -> Result<Response, PageError> {
     let (user_name, organisation) = (&step.pending.user.row.user_name, layout::organisation_name(&visit.call.realm));
-    let request = step.onwards.as_ref().and_then(ReturnTarget::request);
+    let request = step.next.as_ref().and_then(ReturnTarget::request);
     let prompt = PasswordPrompt {
         title: "login-choose-title",
-        words: message_with_two_texts(
+        text: message_with_two_texts(
             visit.lang,
             "login-choose-words",
             ("user", user_name),
@@ -96,7 +77,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(new) => new,
         Err(errors) => return reject(errors).await,
     };
-    let (temporary, replaced_revision) = step.temporary.clone();
+    let (temporary, replaced_revision) = step.details.clone();
     if let Some(errors) = new_password::check_differs_from_temporary(&visit, temporary, &new).await? {
         return reject(errors).await;
     }
@@ -106,7 +87,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let set =
         visit.transact(|tx| pending::choose_password(tx, realm, token, &chosen, next_token.hash(), &caller)).await?;
     set.map_err(|_| visit.fail(PageErrorKind::Stale))?;
-    let finished = finish(&visit, &next_token, step.onwards.as_ref()).await;
+    let finished = finish(&visit, &next_token, step.next.as_ref()).await;
     Ok(finished.unwrap_or_else(|_| sign_in_again(&step)))
 }
 
@@ -114,7 +95,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
 /// continues from there.
 fn sign_in_again(step: &PendingPasswordStep) -> Response {
     let login = url_after_password_change(&step.pending.user.row.user_name);
-    page::see_other(&match &step.onwards {
+    page::see_other(&match &step.next {
         Some(return_target) => format!("{login}&continue={}", return_target.continuation()),
         None => login,
     })

@@ -4,13 +4,14 @@
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, TxDecision};
+use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Services, cookie};
-use woad_identity::opaque::{OpaqueToken, TokenHash};
+use woad_identity::opaque::OpaqueToken;
 use woad_identity::pending::{self, CompleteProfileError};
 use woad_identity::realm::{self, FieldRequirement, ProfileField};
 
 use super::choose_password::finish;
+use super::pending_step::PendingStep;
 use crate::error::PageError;
 use crate::form_errors::FormErrors;
 use crate::html::message_with_text;
@@ -19,29 +20,14 @@ use crate::profile_page::{self, ProfilePageContent};
 use crate::return_target::ReturnTarget;
 use crate::{language, layout, page, profile_inputs};
 
-/// The pending sign-in in this browser that waits for a complete profile.
-struct PendingProfileStep {
-    token: TokenHash,
-    missing: Vec<ProfileField>,
-    onwards: Option<ReturnTarget>,
-}
+/// A pending sign-in that waits for a complete profile, with the missing fields.
+type PendingProfileStep = PendingStep<Vec<ProfileField>>;
 
 async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingProfileStep>, PageError> {
-    let presented = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented);
-    let Some(token) = presented else { return Ok(None) };
-    let found = visit
-        .view(Freshness::Linearizable, |view| {
-            let Ok(pending) = pending::validate(view, &visit.call.realm.key, &token)? else { return Ok(None) };
-            let missing = pending::missing_fields(view, &pending)?;
-            // An expired return target does not invalidate the sign-in.
-            let return_target = ReturnTarget::open(view, &visit.call.realm, &pending.record.return_to)?;
-            Ok((!missing.is_empty()).then_some(PendingProfileStep { token, missing, onwards: return_target }))
-        })
-        .await?;
-    if let Some(return_target) = found.as_ref().and_then(|step| step.onwards.as_ref()) {
-        visit.set_language(return_target.ui_locales());
-    }
-    Ok(found)
+    PendingStep::load(visit, |view, _, pending| {
+        Ok(Some(pending::missing_fields(view, pending)?).filter(|missing| !missing.is_empty()))
+    })
+    .await
 }
 
 async fn render(
@@ -55,17 +41,17 @@ async fn render(
         let value = form.get(field.name()).unwrap_or_default().to_owned();
         profile_inputs::build_input(lang, field, FieldRequirement::Mandatory, value)
     };
-    let request = step.onwards.as_ref().and_then(ReturnTarget::request);
+    let request = step.next.as_ref().and_then(ReturnTarget::request);
     let page = ProfilePageContent {
         title: "profile-missing-title",
         submit: "profile-go-on",
-        words: message_with_text(
+        text: message_with_text(
             lang,
             "profile-missing-words",
             "organisation",
             &layout::organisation_name(&visit.call.realm),
         ),
-        inputs: step.missing.iter().map(input).collect(),
+        inputs: step.details.iter().map(input).collect(),
     };
     let binding = (visit.bind_csrf_to(&step.token).await?, request.is_some_and(|request| request.redirects_to_client));
     profile_page::render(visit, page, binding, status_and_error, errors).await
@@ -100,7 +86,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         pending::complete_profile(tx, &realm, &step.token, value, next_token.hash(), &caller)
     });
     match result.await? {
-        Ok(()) => finish(&visit, &next_token, step.onwards.as_ref()).await,
+        Ok(()) => finish(&visit, &next_token, step.next.as_ref()).await,
         Err(CompleteProfileError::InvalidSignIn(_)) => Err(visit.fail(PageErrorKind::Stale)),
         Err(CompleteProfileError::InvalidFields(fields)) => {
             let mut errors = FormErrors::empty();

@@ -4,14 +4,15 @@ mod attempt;
 mod aup;
 mod choose_password;
 mod complete_profile;
+mod pending_step;
 pub(crate) mod provider;
 mod redirect;
 mod show;
 mod submit;
 
 pub(crate) use attempt::{begin_attempt, new_session, record_rejection, verify_password};
-pub(crate) use aup::{show as show_rules, submit as sign_rules};
-pub(crate) use choose_password::{finish, show as show_choice, submit as choose_password};
+pub(crate) use aup::{show as show_aup, submit as sign_aup};
+pub(crate) use choose_password::{finish, show as show_choose_password, submit as choose_password};
 pub(crate) use complete_profile::{show as show_profile, submit as complete_profile};
 pub(crate) use redirect::{redirect_after_login, required_action_path};
 pub(crate) use show::{show, url_after_password_change};
@@ -41,8 +42,8 @@ struct LoginPage {
     shell: PageLayout,
     client: Option<Safe<String>>,
     notice: Option<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
     csrf: String,
     continuation: Option<String>,
     username: String,
@@ -63,7 +64,7 @@ struct LoginPage {
 impl LoginPage {
     /// Returns whether the password field gets the focus, because the username is known.
     fn should_focus_password(&self) -> bool {
-        !self.username.is_empty() && !self.faults.has("username")
+        !self.username.is_empty() && !self.errors.has("username")
     }
 }
 
@@ -72,8 +73,8 @@ impl LoginPage {
 struct LoginPageState {
     status: StatusCode,
     notice: Option<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
     username: String,
 }
 
@@ -102,7 +103,7 @@ async fn render(
             user_organisation.is_none() && organisation::has_any(view, realm)?,
             visit.shell(view)?.with_organisation(user_organisation),
         );
-        Ok((shell, signin::accepts_certificates(view), factor::passkey_offered(visit, view), providers, finds))
+        Ok((shell, signin::accepts_certificates(view), factor::is_passkey_available(visit, view), providers, finds))
     });
     let (shell, certificates, passkeys, providers, finds_organisation) = loaded.await?;
     let query = return_target
@@ -135,8 +136,8 @@ async fn render(
         password_form: hides_form.then(|| urls::build("/login", &[("continue", continuation), ("sll", "y")])),
         client: client.map(|name| message_with_text(visit.lang, "login-for", "client", name)),
         notice: state.notice,
-        refusal: state.refusal,
-        faults: state.faults,
+        error: state.error,
+        errors: state.errors,
         csrf: binding.proof,
         continuation: return_target.as_ref().map(|return_target| return_target.continuation().to_owned()),
         username: state.username,

@@ -14,13 +14,13 @@ use crate::return_target::ReturnTarget;
 /// Returns the path of the page on which the user completes a required action.
 pub(crate) const fn required_action_path(blocker: AccessBlocker) -> &'static str {
     match blocker {
-        AccessBlocker::FactorNotShown => "/login/factor",
+        AccessBlocker::FactorNotVerified => "/login/factor",
         AccessBlocker::FactorMissing => "/login/factor/new",
         AccessBlocker::TemporaryPassword => "/login/password",
-        AccessBlocker::RulesUnsigned => "/login/rules",
+        AccessBlocker::AupUnsigned => "/login/rules",
         AccessBlocker::ProfileIncomplete => "/login/profile",
         // The user can do nothing about these, and no sign-in is left pending for them.
-        AccessBlocker::Suspended | AccessBlocker::Ended | AccessBlocker::Unconfirmed => "/login",
+        AccessBlocker::Suspended | AccessBlocker::Expired | AccessBlocker::Unconfirmed => "/login",
     }
 }
 

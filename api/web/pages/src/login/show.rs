@@ -67,11 +67,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     };
     let hint = return_target.as_ref().and_then(ReturnTarget::request).and_then(|pending| pending.request.login_hint());
     let username = hint.or_else(|| visit.call.query.get(LOGIN_HINT)).unwrap_or_default().to_owned();
-    let state = LoginPageState {
-        notice: notice.map(|key| visit.lang.text(key)),
-        refusal: error,
-        username,
-        ..LoginPageState::default()
-    };
+    let state =
+        LoginPageState { notice: notice.map(|key| visit.lang.text(key)), error, username, ..LoginPageState::default() };
     render(&visit, return_target, state).await
 }

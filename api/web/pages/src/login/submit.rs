@@ -47,12 +47,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         // The page was open for too long, or another site sent the form: nothing is checked, and the entered username
         // is kept.
         let error = Some(lang.text("shell-expired"));
-        return render(
-            &visit,
-            return_target,
-            LoginPageState { status: StatusCode::FORBIDDEN, refusal: error, ..state },
-        )
-        .await;
+        return render(&visit, return_target, LoginPageState { status: StatusCode::FORBIDDEN, error, ..state }).await;
     }
     if visit.call.form.has("find") {
         let found = visit
@@ -62,12 +57,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             return render(&visit, return_target, state).await;
         }
         let errors = FormErrors::single("username", lang.text("login-no-organisation"));
-        return render(
-            &visit,
-            return_target,
-            LoginPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..state },
-        )
-        .await;
+        return render(&visit, return_target, LoginPageState { status: StatusCode::BAD_REQUEST, errors, ..state })
+            .await;
     }
     let password = Zeroizing::new(visit.call.form.get("password").unwrap_or_default().to_owned());
     let mut errors = FormErrors::empty();
@@ -78,12 +69,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         errors.push("password", lang.text("login-need-password"));
     }
     if !errors.is_empty() {
-        return render(
-            &visit,
-            return_target,
-            LoginPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..state },
-        )
-        .await;
+        return render(&visit, return_target, LoginPageState { status: StatusCode::BAD_REQUEST, errors, ..state })
+            .await;
     }
 
     match sign_in(&visit, &username, password, return_target.as_ref().map(ReturnTarget::continuation)).await {
@@ -124,7 +111,7 @@ async fn reject(
         }
     };
     visit.services.metrics.record_sign_in(outcome);
-    let mut response = render(visit, return_target, LoginPageState { status, refusal: Some(error), ..state }).await?;
+    let mut response = render(visit, return_target, LoginPageState { status, error: Some(error), ..state }).await?;
     if let LoginError::Throttled(ThrottledError { retry_after }) = reason {
         page::set_retry_after(&mut response, retry_after);
     }

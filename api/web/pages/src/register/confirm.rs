@@ -8,8 +8,8 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, StoredRecord, TxDecision};
 use woad_enrolment::registration::{self, MergeRegistrationError};
-use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Services, WithPath};
 use woad_identity::access;
 use woad_identity::opaque::TokenHash;
 use woad_identity::registration::{RegistrationRequests, RequestStatus};
@@ -19,6 +19,7 @@ use woad_ui::login_redirect;
 use super::status;
 use crate::error::PageError;
 use crate::page_request::PageRequest;
+use crate::path::TokenPath;
 use crate::{emailed_link, language, page};
 
 /// The field of the button with which an existing member claims the registration request.
@@ -32,8 +33,11 @@ pub(super) struct LinkedRegistration {
     pub(super) sets_password: bool,
 }
 
-async fn load_registration(visit: &PageRequest) -> Result<(TokenHash, LinkedRegistration), PageError> {
-    let hash = emailed_link::token_hash(visit)?;
+async fn load_registration(
+    visit: &PageRequest,
+    path: &TokenPath,
+) -> Result<(TokenHash, LinkedRegistration), PageError> {
+    let hash = emailed_link::token_hash(visit, path)?;
     let realm = &visit.call.realm.key;
     let linked = visit.view(Freshness::Linearizable, |view| {
         let Some(request) = registration::find_by_link(view, realm, &hash)? else { return Ok(None) };
@@ -44,19 +48,25 @@ async fn load_registration(visit: &PageRequest) -> Result<(TokenHash, LinkedRegi
 }
 
 /// Handles `GET /register/confirm/{token}`.
-pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, TokenPath>,
+) -> Result<Response, PageError> {
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
     let visit = PageRequest::new(services, call);
-    let (_, linked) = load_registration(&visit).await?;
+    let (_, linked) = load_registration(&visit, &path).await?;
     status::render(&visit, &linked, (StatusCode::OK, None)).await
 }
 
 /// Handles `POST /register/confirm/{token}`. It is idempotent.
-pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, TokenPath>,
+) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
-    let (hash, linked) = load_registration(&visit).await?;
+    let (hash, linked) = load_registration(&visit, &path).await?;
     if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
         let error = Some(visit.lang.text("register-expired"));
         return status::render(&visit, &linked, (StatusCode::FORBIDDEN, error)).await;

@@ -1,4 +1,4 @@
-//! The registration form, as `templates/application.html` renders it. Public registration and invitations use the same
+//! The registration form, as `templates/registration_form.html` renders it. Public registration and invitations use the same
 //! form.
 
 use askama::filters::Safe;
@@ -54,7 +54,7 @@ impl RegistrationFormSpec {
 /// A selectable group.
 pub(crate) struct GroupOption {
     pub(crate) value: String,
-    pub(crate) words: String,
+    pub(crate) text: String,
     pub(crate) chosen: bool,
 }
 
@@ -71,7 +71,7 @@ pub(crate) struct RegistrationForm {
     pub(crate) show_certificate: Option<String>,
     /// The notice that submitting the form accepts the acceptable use policy, if the realm has one.
     pub(crate) rules: Option<Safe<String>>,
-    pub(crate) faults: FormErrors,
+    pub(crate) errors: FormErrors,
 }
 
 /// The known details of the expected applicant, which prefill the form.
@@ -109,14 +109,14 @@ impl RegistrationForm {
             },
             rules: aup::get(read, &visit.call.realm.key)?.map(|_| aup_acceptance(lang)),
             certificate: certificate.map(|result| result.map(|result| result.subject.to_openssl_form())),
-            faults: errors,
+            errors,
         })
     }
 
     /// Returns whether this input gets the focus: the first field with an error, or else the very first field. If that
     /// one is prefilled, nothing is focused, so that users read first.
     pub(crate) fn should_autofocus(&self, input: &FormInput) -> bool {
-        let first = match self.faults.iter().next() {
+        let first = match self.errors.iter().next() {
             Some(error) => self.inputs.iter().find(|input| input.id == error.field),
             None => self.inputs.first().filter(|input| input.value.is_empty()),
         };
@@ -174,10 +174,10 @@ fn group_options(lang: Lang, groups: &[OfferedGroup], selected: &str) -> Vec<Gro
         return Vec::new();
     }
     let none =
-        GroupOption { value: String::new(), words: lang.text("register-group-none"), chosen: selected.is_empty() };
+        GroupOption { value: String::new(), text: lang.text("register-group-none"), chosen: selected.is_empty() };
     let to_option = |group: &OfferedGroup| {
         let value = group.id.to_string();
-        GroupOption { chosen: value == selected, words: group.full_name.clone(), value }
+        GroupOption { chosen: value == selected, text: group.full_name.clone(), value }
     };
     std::iter::once(none).chain(groups.iter().map(to_option)).collect()
 }

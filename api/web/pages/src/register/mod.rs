@@ -44,7 +44,7 @@ struct RegisterPage {
     member: Option<Safe<String>>,
     /// The provider account to which the new account will be linked.
     arrival: Option<Safe<String>>,
-    refusal: Option<String>,
+    error: Option<String>,
     form: RegistrationForm,
 }
 
@@ -72,18 +72,18 @@ async fn render(
             .map(|identity| RegistrationPrefill { email: identity.email.clone(), name: identity.name.clone() });
         let form_spec = (&RegistrationFormSpec::for_public(visit, view)?, &prefill.unwrap_or_default());
         Ok(RegisterPage {
-            arrival: identity.map(|it| {
+            arrival: identity.map(|value| {
                 message_with_two_texts(
                     lang,
                     "provider-register",
-                    ("provider", &it.provider),
-                    ("name", it.display_label()),
+                    ("provider", &value.provider),
+                    ("name", value.display_label()),
                 )
             }),
             title: lang.with("register-title", "organisation", shell.organisation.as_str()),
             course: next_steps_key,
             member,
-            refusal: error.clone(),
+            error: error.clone(),
             form: RegistrationForm::new(visit, view, form_spec, proof.clone(), errors.clone())?,
             shell: PageLayout { failed: status.is_client_error(), ..shell },
         })
@@ -103,8 +103,8 @@ async fn render_closed(visit: &PageRequest) -> Result<Response, PageError> {
         support::contact_message(lang, &realm.row, &organisation, "register-closed", "register-closed-general");
     let message = PageMessage {
         title: lang.text("register-closed-title"),
-        words: vec![contact],
-        onwards: Some(("/login".to_owned(), lang.text("login-title"))),
+        text: vec![contact],
+        next: Some(("/login".to_owned(), lang.text("login-title"))),
     };
     message::render(visit, StatusCode::NOT_FOUND, message).await
 }

@@ -24,6 +24,6 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let lang = visit.lang;
     let paragraphs = ["register-sent", "register-sent-nothing"].map(|key| plain(&lang.text(key)));
-    let message = PageMessage { title: lang.text("register-sent-title"), words: paragraphs.into(), onwards: None };
+    let message = PageMessage { title: lang.text("register-sent-title"), text: paragraphs.into(), next: None };
     message::render(&visit, StatusCode::OK, message).await
 }

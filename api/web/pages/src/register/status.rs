@@ -18,16 +18,16 @@ use crate::page_request::PageRequest;
 use crate::{login_redirect, page, time_format};
 
 #[derive(Template)]
-#[template(path = "confirm.html")]
+#[template(path = "registration_status.html")]
 struct RegistrationStatusPage {
     shell: PageLayout,
     title: String,
-    words: Vec<Safe<String>>,
-    refusal: Option<String>,
+    text: Vec<Safe<String>>,
+    error: Option<String>,
     csrf: String,
     asks: Option<ApplicantPrompt>,
     /// The URL and label of the link to the next step.
-    onwards: Option<(String, String)>,
+    next: Option<(String, String)>,
 }
 
 /// The question that the applicant is asked.
@@ -41,7 +41,7 @@ enum ApplicantPrompt {
 enum MemberSession {
     /// The visitor is signed in to the suspected account. They are shown what the account would gain, because another
     /// user's certificate would give that user access.
-    Matching { words: Safe<String>, email: String, certificate: Option<String> },
+    Matching { text: Safe<String>, email: String, certificate: Option<String> },
     /// Another user is signed in.
     OtherUser(Safe<String>),
     /// No user is signed in.
@@ -51,8 +51,8 @@ enum MemberSession {
 /// The texts that the page shows for a registration request's status.
 struct StatusText {
     title: &'static str,
-    words: Vec<Safe<String>>,
-    onwards: Option<(String, String)>,
+    text: Vec<Safe<String>>,
+    next: Option<(String, String)>,
 }
 
 fn describe_status(lang: Lang, linked: &LinkedRegistration, organisation: &str, path: &str) -> StatusText {
@@ -60,14 +60,14 @@ fn describe_status(lang: Lang, linked: &LinkedRegistration, organisation: &str, 
     let render_message = |key| message_with_text(lang, key, "organisation", organisation);
     match linked.status {
         RequestStatus::New => {
-            StatusText { title: "confirm-title", words: vec![render_message("confirm-words")], onwards: None }
+            StatusText { title: "confirm-title", text: vec![render_message("confirm-words")], next: None }
         }
         RequestStatus::Confirmed => {
-            let since = lang.with("confirm-since", "day", time_format::format_date(lang, row.created_ms).words);
+            let since = lang.with("confirm-since", "day", time_format::format_date(lang, row.created_ms).text);
             StatusText {
                 title: "confirm-waits-title",
-                words: vec![render_message("confirm-waits"), plain(&since)],
-                onwards: None,
+                text: vec![render_message("confirm-waits"), plain(&since)],
+                next: None,
             }
         }
         RequestStatus::Approved => {
@@ -78,14 +78,10 @@ fn describe_status(lang: Lang, linked: &LinkedRegistration, organisation: &str, 
                 ("confirm-approved", "/login".to_owned(), "login-title")
             };
             let paragraphs = vec![message_with_text(lang, key, "user", &row.user_name)];
-            StatusText {
-                title: "confirm-approved-title",
-                words: paragraphs,
-                onwards: Some((url, lang.text(label_key))),
-            }
+            StatusText { title: "confirm-approved-title", text: paragraphs, next: Some((url, lang.text(label_key))) }
         }
         RequestStatus::Rejected => {
-            StatusText { title: "confirm-refused-title", words: vec![render_message("confirm-refused")], onwards: None }
+            StatusText { title: "confirm-refused-title", text: vec![render_message("confirm-refused")], next: None }
         }
     }
 }
@@ -102,7 +98,7 @@ fn check_member_session(
     let render_message = |key| message_with_text(visit.lang, key, "user", &user.row.user_name);
     Ok(if user.key.1 == member {
         MemberSession::Matching {
-            words: render_message("confirm-member-right"),
+            text: render_message("confirm-member-right"),
             email: row.email.clone(),
             certificate: row.certificate.as_ref().map(|certificate| certificate.subject.clone()),
         }
@@ -122,7 +118,7 @@ pub(super) async fn render(
     let continuation = login_redirect::create_continuation(visit, path).await?;
     let template = visit.view(Freshness::Local, |view| {
         let shell = visit.shell(view)?;
-        let StatusText { title, words: paragraphs, onwards: mut next_link } =
+        let StatusText { title, text: paragraphs, next: mut next_link } =
             describe_status(lang, linked, &shell.organisation, path);
         let prompt = match (linked.status, row.member()?) {
             (RequestStatus::New, _) => Some(ApplicantPrompt::ConfirmRegistration {
@@ -140,11 +136,11 @@ pub(super) async fn render(
         }
         Ok(RegistrationStatusPage {
             title: lang.text(title),
-            words: paragraphs,
-            refusal: error.clone(),
+            text: paragraphs,
+            error: error.clone(),
             csrf: binding.proof.clone(),
             asks: prompt,
-            onwards: next_link,
+            next: next_link,
             shell: PageLayout { failed: status.is_client_error(), ..shell },
         })
     });

@@ -31,8 +31,8 @@ pub(crate) async fn render_rejection(
     let lang = visit.lang;
     let message = PageMessage {
         title: lang.text("saml-refused-title"),
-        words: vec![plain(&lang.text(message_key)), Safe(format!("<code lang=\"en\">{}</code>", escape_text(reason)))],
-        onwards: Some(("/login".to_owned(), lang.text("login-title"))),
+        text: vec![plain(&lang.text(message_key)), Safe(format!("<code lang=\"en\">{}</code>", escape_text(reason)))],
+        next: Some(("/login".to_owned(), lang.text("login-title"))),
     };
     message::render(visit, if is_malformed { StatusCode::BAD_REQUEST } else { StatusCode::FORBIDDEN }, message).await
 }
@@ -48,8 +48,8 @@ pub(crate) async fn render_external_logout(
     let (lang, refresh) = (visit.lang, HeaderValue::from_str(&format!("0; url={url}")));
     let message = PageMessage {
         title: lang.text("saml-leaving-title"),
-        words: vec![message_with_text(lang, "saml-leaving", "provider", name)],
-        onwards: Some((url, lang.text("saml-leaving-onwards"))),
+        text: vec![message_with_text(lang, "saml-leaving", "provider", name)],
+        next: Some((url, lang.text("saml-leaving-onwards"))),
     };
     let mut response = message::render(visit, StatusCode::OK, message).await?;
     response.headers_mut().extend(refresh.map(|refresh| (REFRESH, refresh)));

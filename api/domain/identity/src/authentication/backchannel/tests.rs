@@ -144,16 +144,21 @@ fn ir11_jw09_each_attempt_gets_a_fresh_short_lived_token_valid_only_for_logout()
     let attempt = |random| {
         fixture.store.with_view(|view| sign_logout_token(view, "vo", &fixture.keys, &message, [random; 16])).unwrap()
     };
-    let (one, other) = (attempt(1).unwrap(), attempt(2).unwrap());
-    let header = BASE64_URL_SAFE_NO_PAD.decode(one.split('.').next().unwrap()).unwrap();
+    let (logout_token, other) = (attempt(1).unwrap(), attempt(2).unwrap());
+    let header = BASE64_URL_SAFE_NO_PAD.decode(logout_token.split('.').next().unwrap()).unwrap();
     assert_eq!(serde_json::from_slice::<Value>(&header).unwrap()["typ"], "logout+jwt");
-    let said = decode_claims(&one);
-    assert_eq!((&said["sid"], &said["sub"], &said["aud"]), (&json!(sid), &json!(ANNA.to_string()), &json!("web")));
-    assert_eq!(said["exp"].as_u64().unwrap() - said["iat"].as_u64().unwrap(), 120);
-    assert!(said.get("nonce").is_none() && said["jti"] != decode_claims(&other)["jti"]);
+    let claims = decode_claims(&logout_token);
+    assert_eq!(
+        (&claims["sid"], &claims["sub"], &claims["aud"]),
+        (&json!(sid), &json!(ANNA.to_string()), &json!("web"))
+    );
+    assert_eq!(claims["exp"].as_u64().unwrap() - claims["iat"].as_u64().unwrap(), 120);
+    assert!(claims.get("nonce").is_none() && claims["jti"] != decode_claims(&other)["jti"]);
     let realm = fixture.realm();
-    assert!(fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &one)).unwrap().is_err());
-    assert!(!fixture.is_active(&one));
+    assert!(
+        fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &logout_token)).unwrap().is_err()
+    );
+    assert!(!fixture.is_active(&logout_token));
 
     flow.patch_client("web", &ClientPatch { backchannel_logout_uri: Some(String::new()), ..ClientPatch::default() });
     assert_eq!(attempt(3), None);

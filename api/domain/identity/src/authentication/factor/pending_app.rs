@@ -28,7 +28,7 @@ pub struct PendingAuthenticatorApp {
 
 impl std::fmt::Debug for PendingAuthenticatorApp {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("NewApp").field("ends_ms", &self.expires_ms).finish_non_exhaustive()
+        f.debug_struct("PendingAuthenticatorApp").field("ends_ms", &self.expires_ms).finish_non_exhaustive()
     }
 }
 

@@ -78,13 +78,13 @@ pub struct Passkey {
 
 impl fmt::Debug for UserFactors {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Factors").field("app", &self.app).field("passkeys", &self.passkeys).finish_non_exhaustive()
+        f.debug_struct("UserFactors").field("app", &self.app).field("passkeys", &self.passkeys).finish_non_exhaustive()
     }
 }
 
 impl fmt::Debug for AuthenticatorApp {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("App").field("created_ms", &self.created_ms).finish_non_exhaustive()
+        f.debug_struct("AuthenticatorApp").field("created_ms", &self.created_ms).finish_non_exhaustive()
     }
 }
 

@@ -71,7 +71,7 @@ impl<'a> FactorOwner<'a> {
     fn load(read: &impl Read, realm: &'a StoredRecord<Realms>, caller: &'a Caller) -> Result<Self, AbortError> {
         let id = caller
             .user_id()
-            .ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a person's session or token")))?;
+            .ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user's session or token")))?;
         let allowed = access::authorize(read, &realm.key, caller, Permission::ManageSessions(id))?;
         let user =
             user::get(read, &realm.key, id)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;

@@ -58,8 +58,8 @@ fn a_link_sets_the_password_once() {
     let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     assert!(password::verify(&attempt.hash(), CORRECT_PASSWORD).ok);
     assert!(complete_to_session(&fixture, &attempt, true, None).is_ok());
-    let told: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
-    assert!(told.windows(2).any(|two| two == ["link.redeem", "user.set_password"]), "{told:?}");
+    let events: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
+    assert!(events.windows(2).any(|two| two == ["link.redeem", "user.set_password"]), "{events:?}");
     let event = fixture.events().into_iter().find(|event| event["what"] == "link.redeem").unwrap();
     assert_eq!(event["actor"]["id"], ANNA.to_string());
 }
@@ -107,8 +107,8 @@ fn links_last_at_most_an_hour_and_require_an_active_user() {
     set_active(&fixture, ANNA, false);
     assert_eq!(create_link(&fixture, "two", LIFETIME), Err(CreateLinkError::UserInactive));
     let kind = LinkKind::SetPassword;
-    let nobody = fixture.transact(|tx| create(tx, &vo(), UserId([9; 16]), kind, (token_hash("x"), LIFETIME), &root()));
-    assert_eq!(nobody, Err(CreateLinkError::UserNotFound));
+    let unknown = fixture.transact(|tx| create(tx, &vo(), UserId([9; 16]), kind, (token_hash("x"), LIFETIME), &root()));
+    assert_eq!(unknown, Err(CreateLinkError::UserNotFound));
     assert_eq!(validate_link(&fixture, "never made"), Err(InvalidLinkError));
 }
 

@@ -25,7 +25,7 @@ mod tests {
         assert!(lines.is_sorted_by(|one, next| one < next), "sorted, none twice");
         for line in lines {
             assert_eq!(fold::word(line), line);
-            assert!(line.chars().count() >= 8, "{line} is refused for its length");
+            assert!(line.chars().count() >= 8, "{line} is already rejected as too short");
         }
     }
 }

@@ -127,8 +127,8 @@ pub(super) fn prepare(password: &str) -> Result<Zeroizing<String>, PasswordError
 
 /// Returns whether two strings are the same password after normalisation.
 #[must_use]
-pub fn is_same(one: &str, other: &str) -> bool {
-    prepare(one).is_ok_and(|one| prepare(other).is_ok_and(|other| one == other))
+pub fn is_same(left: &str, other: &str) -> bool {
+    prepare(left).is_ok_and(|item| prepare(other).is_ok_and(|other| item == other))
 }
 
 /// Hashes a password. Takes tens of milliseconds and the memory of `params`: run it on the bounded pool.
@@ -304,12 +304,12 @@ mod tests {
 
     #[test]
     fn equivalent_unicode_forms_are_the_same_password() {
-        for (one, other) in [("caf\u{e9} au lait", "cafe\u{301} au lait"), ("a b c d e", "a\u{a0}b\u{3000}c d e")] {
-            assert!(verify(&cheap_hash(one), other).ok, "{one}");
+        for (left, other) in [("caf\u{e9} au lait", "cafe\u{301} au lait"), ("a b c d e", "a\u{a0}b\u{3000}c d e")] {
+            assert!(verify(&cheap_hash(left), other).ok, "{left}");
         }
-        for (one, other) in [("Password", "password"), ("ａbcdefgh", "abcdefgh"), ("a b", "a  b"), ("🫠🤔", "🫠")]
+        for (left, other) in [("Password", "password"), ("ａbcdefgh", "abcdefgh"), ("a b", "a  b"), ("🫠🤔", "🫠")]
         {
-            assert!(!verify(&cheap_hash(one), other).ok, "{one}");
+            assert!(!verify(&cheap_hash(left), other).ok, "{left}");
         }
         assert_eq!(hash(CHEAP, [7; 16], "a\0b"), Err(PasswordError::InvalidCharacter));
     }

@@ -12,7 +12,7 @@ use crate::user::User;
 /// password that contains it.
 const BYTE_ORDER_MARK: char = '\u{feff}';
 /// Names with fewer letters than this may be the basis of a password: `al` says little about the user.
-const MIN_PERSONAL_LETTERS: usize = 3;
+const MIN_PERSONAL_CHARS: usize = 3;
 
 /// The reason why a password was rejected. It never contains the password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -91,7 +91,7 @@ fn is_personal(user: &User, folded: &str) -> bool {
     personal_values.iter().map(|word| fold::word(word)).any(|word| {
         word == folded || {
             let word = trim_non_letters(&word);
-            word.chars().count() >= MIN_PERSONAL_LETTERS && word == core
+            word.chars().count() >= MIN_PERSONAL_CHARS && word == core
         }
     })
 }

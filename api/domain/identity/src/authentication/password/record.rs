@@ -23,7 +23,7 @@ pub struct PasswordRecord {
 
 impl std::fmt::Debug for PasswordRecord {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Password").field("changed_ms", &self.changed_ms).finish_non_exhaustive()
+        f.debug_struct("PasswordRecord").field("changed_ms", &self.changed_ms).finish_non_exhaustive()
     }
 }
 

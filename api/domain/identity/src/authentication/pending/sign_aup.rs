@@ -36,7 +36,7 @@ pub fn sign_aup(
     caller: &Caller,
 ) -> TxResult<(), SignAupStepError> {
     let pending = match validate(tx, realm, token)? {
-        Ok(pending) if pending.required_action == Some(AccessBlocker::RulesUnsigned) => pending,
+        Ok(pending) if pending.required_action == Some(AccessBlocker::AupUnsigned) => pending,
         Ok(_) => return reject(InvalidPendingSignInError.into()),
         Err(invalid) => return reject(invalid.into()),
     };

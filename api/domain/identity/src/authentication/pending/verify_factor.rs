@@ -51,7 +51,7 @@ pub fn verify_factor(
     caller: &Caller,
 ) -> TxResult<(), VerifyFactorStepError> {
     let pending = match validate(tx, &realm.key, token)? {
-        Ok(pending) if pending.required_action == Some(AccessBlocker::FactorNotShown) => pending,
+        Ok(pending) if pending.required_action == Some(AccessBlocker::FactorNotVerified) => pending,
         _ => return reject(InvalidPendingSignInError.into()),
     };
     let user = pending.user.key.1;

@@ -66,6 +66,7 @@ pub(super) fn list_records(
     user: UserId,
 ) -> Result<Vec<StoredRecord<Sessions>>, AbortError> {
     let mut sessions = read.all::<SessionsOfUser>(&(realm.clone(), user))?;
-    sessions.sort_by(|one, other| other.row.last_seen_ms.cmp(&one.row.last_seen_ms).then(one.key.1.cmp(&other.key.1)));
+    sessions
+        .sort_by(|left, right| right.row.last_seen_ms.cmp(&left.row.last_seen_ms).then(left.key.1.cmp(&right.key.1)));
     Ok(sessions)
 }

@@ -173,8 +173,8 @@ fn sessions_are_terminated_by_token_by_id_or_all_at_once() {
     assert_eq!(list_hashes(&fixture, ANNA), []);
     assert_eq!(invalid_reason(&fixture, 3), Some(InvalidSessionError::NotFound));
     assert_eq!(invalid_reason(&fixture, 5), None);
-    let told: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
-    assert_eq!(told[told.len() - 3..], ["session.sign_out", "session.end", "user.end_access"]);
+    let events: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
+    assert_eq!(events[events.len() - 3..], ["session.sign_out", "session.end", "user.end_access"]);
 }
 
 /// Clients keep their access without a session, so their refresh families and tokens must be revoked as well.
@@ -195,7 +195,7 @@ fn revoking_all_access_revokes_the_tokens_of_clients() {
         assert!(!flow.fixture.is_active(&access));
         assert!(flow.refresh("web", token.reveal()).is_err() && flow.redeem(&code).is_err());
         flow.sign_in(ANNA);
-        assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).is_ok(), "what is begun anew counts");
+        assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).is_ok(), "a new authorization is valid");
     }
 }
 

@@ -33,7 +33,7 @@ impl CertificateSignInError {
     pub const fn reason(self) -> &'static str {
         match self {
             Self::NotLinked => "not_linked",
-            Self::UserBlocked(AccessBlocker::Suspended | AccessBlocker::Ended) => "inactive",
+            Self::UserBlocked(AccessBlocker::Suspended | AccessBlocker::Expired) => "inactive",
             Self::UserBlocked(blocker) => blocker.name(),
             Self::UpgradeNotFinalised => "not_yet",
         }

@@ -81,5 +81,5 @@ fn users_link_and_unlink_certificates_only_in_their_own_browser() {
     assert_eq!(unlink(ANNA), Err(UnlinkOwnIdentityError::Unlink(UnlinkIdentityError::NotLinked)));
     fixture.transact(|tx| user::link_own_certificate(tx, &vo(), ANNA, &presented, &anna)).unwrap();
     let denied = fixture.store.run(|tx| user::link_own_certificate(tx, &vo(), idle, &presented, &anna));
-    assert!(denied.is_err(), "somebody else's account");
+    assert!(denied.is_err(), "another user's account");
 }

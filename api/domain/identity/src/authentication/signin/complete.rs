@@ -114,12 +114,12 @@ pub fn complete(
     caller: &Caller,
 ) -> TxResult<SignInProgress, PasswordSignInError> {
     let previous_login = attempt.user().map(|user| last_login::last_login(tx, &realm.key, user)).transpose()?.flatten();
-    let AuthenticatedUser { user: person, required_action } =
+    let AuthenticatedUser { user: user_id, required_action } =
         match authenticate(tx, realm, attempt, proof, AccessMethod::Password)? {
             Ok(authenticated) => authenticated,
             Err(error) => return reject(error),
         };
     let (device, source) = (attempt.device, attempt.source());
-    let context = SignInContext { user: person, previous_login, required_action, device, certificate: None, source };
+    let context = SignInContext { user: user_id, previous_login, required_action, device, certificate: None, source };
     Ok(TxDecision::Commit(Ok(start_session_or_pending(tx, realm, context, new, caller)?)))
 }

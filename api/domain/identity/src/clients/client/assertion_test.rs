@@ -337,7 +337,7 @@ fn only_one_of_two_replicas_accepts_an_assertion() {
         |tx: &mut raft_store_core::Tx<'_>| Ok(TxDecision::Commit(authenticate_once(tx, &realm, &presented)?.unwrap()));
     assert!(fixture.has_conflict(takes, takes), "the second one is evaluated again, and finds it used");
     let seen = fixture.store.with_view(|view| authenticate(view, &vo(), &presented)).unwrap();
-    assert_eq!(seen, Err(ClientAuthError::AssertionNotAccepted), "nobody would note it");
+    assert_eq!(seen, Err(ClientAuthError::AssertionNotAccepted), "its use would not be recorded");
 }
 
 /// The record is deleted when the assertion expires, and not earlier.
@@ -362,11 +362,7 @@ fn an_assertion_cannot_be_replayed_after_a_restore() {
     let new = begin_restore(&at_the_point, 1);
     let forgotten = Err(AssertionError::BeforeRestore.into());
     assert_eq!(new.authenticate_with_assertion(&text), forgotten);
-    assert_eq!(
-        new.authenticate_with_assertion(&es256(&json!({"iat": null}))),
-        forgotten,
-        "nobody knows when it was made"
-    );
+    assert_eq!(new.authenticate_with_assertion(&es256(&json!({"iat": null}))), forgotten, "its issue time is unknown");
     let now = new.store.with_view(|view| Ok(view.now())).unwrap().seconds();
     assert!(new.authenticate_with_assertion(&es256(&json!({"iat": now}))).is_ok());
 }

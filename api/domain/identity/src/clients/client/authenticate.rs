@@ -47,7 +47,7 @@ pub struct FetchedKeys {
 
 impl std::fmt::Debug for PresentedCredentials<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Presented").finish_non_exhaustive()
+        f.debug_struct("PresentedCredentials").finish_non_exhaustive()
     }
 }
 

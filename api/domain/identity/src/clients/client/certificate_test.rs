@@ -49,11 +49,7 @@ fn a_certificate_authenticates_only_by_the_registered_name() {
         fixture.update_robot(json!({"token_endpoint_auth_method": "tls_client_auth", field: correct})).unwrap();
         assert_eq!(fixture.authenticate_with_certificate(&vouched), Ok(AuthMethod::TlsClientAuth), "{field}");
         let own = ClientCertificate::from_self_signed(&der).unwrap();
-        assert_eq!(
-            fixture.authenticate_with_certificate(&own),
-            Err(ClientAuthError::WrongKey),
-            "nobody vouches for it"
-        );
+        assert_eq!(fixture.authenticate_with_certificate(&own), Err(ClientAuthError::WrongKey), "no CA signed it");
         fixture.update_robot(json!({field: wrong})).unwrap();
         assert_eq!(fixture.authenticate_with_certificate(&vouched), Err(ClientAuthError::WrongCertificate), "{field}");
     }

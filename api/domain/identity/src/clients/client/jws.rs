@@ -55,7 +55,7 @@ impl Jws {
         let decode = |part: &str| BASE64_URL_SAFE_NO_PAD.decode(part).map_err(|_| malformed);
         let header: JwsHeader = serde_json::from_slice(&decode(header)?).map_err(|_| malformed)?;
         let kind = header.typ.as_deref().unwrap_or_default();
-        if header.crit.is_some() || !types.iter().any(|known| known.eq_ignore_ascii_case(kind)) {
+        if header.crit.is_some() || !types.iter().any(|candidate| candidate.eq_ignore_ascii_case(kind)) {
             return Err(malformed);
         }
         let alg = AssertionAlg::by_name(&header.alg).ok_or(JwsError::UnsupportedAlgorithm)?;

@@ -10,7 +10,7 @@ use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Map, Value, json};
 use x509_parser::prelude::{FromDer, SubjectPublicKeyInfo};
-use x509_parser::public_key::PublicKey as Parsed;
+use x509_parser::public_key::PublicKey as X509PublicKey;
 
 use super::kinds::AssertionAlg;
 
@@ -112,10 +112,10 @@ impl PublicKey {
     pub(super) fn from_spki(info: &SubjectPublicKeyInfo<'_>) -> Result<Self, PublicKeyError> {
         let algorithm = info.algorithm.algorithm.to_id_string();
         let parsed = match info.parsed() {
-            Ok(Parsed::RSA(key)) => {
+            Ok(X509PublicKey::RSA(key)) => {
                 Self::Rsa { modulus: strip_leading_zeros(key.modulus), exponent: strip_leading_zeros(key.exponent) }
             }
-            Ok(Parsed::EC(point)) => {
+            Ok(X509PublicKey::EC(point)) => {
                 let curve_oid = info.algorithm.parameters.as_ref().and_then(|curve_oid| curve_oid.as_oid().ok());
                 let curve_oid = curve_oid.ok_or(PublicKeyError::UnsupportedType)?.to_id_string();
                 let (curve, ..) =
@@ -163,7 +163,8 @@ impl PublicKey {
         match self {
             Self::Rsa { modulus, exponent } => json!({"kty": "RSA", "n": text(modulus), "e": text(exponent)}),
             Self::Ec(curve, point) => {
-                let name = Curve::ALL.iter().find(|known| known.0 == *curve).map_or("", |known| known.1);
+                let name =
+                    Curve::ALL.iter().find(|candidate| candidate.0 == *curve).map_or("", |candidate| candidate.1);
                 let (x, y) = point.get(1..).unwrap_or_default().split_at(point.len() / 2);
                 json!({"kty": "EC", "crv": name, "x": text(x), "y": text(y)})
             }

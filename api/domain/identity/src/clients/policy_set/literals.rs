@@ -120,7 +120,7 @@ mod tests {
             ("a.cedarschema", r#"entity Group enum ["a"]; entity Size enum ["b"];"#, "Group:a"),
         ] {
             let found: Vec<_> =
-                entity_literals(file, text).iter().map(|one| format!("{}:{}", one.kind, one.id)).collect();
+                entity_literals(file, text).iter().map(|item| format!("{}:{}", item.kind, item.id)).collect();
             assert_eq!(found.join(" "), expected, "{text}");
         }
     }

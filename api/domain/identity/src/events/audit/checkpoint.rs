@@ -2,7 +2,7 @@
 
 use data_encoding::HEXLOWER;
 use raft_store_core::audit::{ChainHead, MAX_PRUNED};
-use raft_store_core::{AbortError, AuditChain, Read, SealedValue, Timestamp, Tx, TxDecision, View};
+use raft_store_core::{AbortError, AuditChain, DAY_MS, Read, SealedValue, Timestamp, Tx, TxDecision, View};
 use serde_json::json;
 
 use super::record::{AuditKey, AuditKeys, Checkpoint, Checkpoints, Retentions};
@@ -14,7 +14,6 @@ use crate::keys::{GeneratedKey, KeyError, SignError, Signer, SigningAlg, generat
 pub const CHECKPOINT_AFTER_EVENTS: u64 = 1_000;
 /// Milliseconds of cluster time after which a chain's head is signed if there are new events.
 pub const CHECKPOINT_AFTER_MS: u64 = 60_000;
-const DAY_MS: u64 = 24 * 3_600_000;
 
 /// A maintenance action on a chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -26,7 +26,7 @@ pub struct EventName(String);
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "no event is called {0:?}: specify a full name, such as user.suspend, or a prefix with its dot, such as \
-     user. (docs/audit.md lists them)"
+     user. (docs/reference/audit-events.md lists them)"
 )]
 pub struct UnknownEventError(String);
 

@@ -50,7 +50,7 @@ fn found_names(fixture: &TestRealm, filter: AuditFilter<'_>) -> Vec<String> {
     let found = run_search(fixture, &AuditFilter { limit: 100, ..filter });
     assert_eq!(found.next, None);
     let name = |body: &[u8]| {
-        serde_json::from_slice::<AuditEventBody<'_>>(body).map_or("-".to_owned(), |said| said.what.into_owned())
+        serde_json::from_slice::<AuditEventBody<'_>>(body).map_or("-".to_owned(), |item| item.what.into_owned())
     };
     found.events.iter().map(|event| name(&event.body)).collect()
 }
@@ -64,7 +64,7 @@ fn events_are_found_by_user_actor_name_time_and_ip_address() {
     let fixture = setup();
     let at = |seconds: u64| Some(START.plus_ms(seconds * 1000));
     let all = ["user.suspend", "group.add_member", "group.create", "user.create", "user.create", "realm.create"];
-    let of = |person| AuditFilter { user: Some(person), ..AuditFilter::default() };
+    let of = |user| AuditFilter { user: Some(user), ..AuditFilter::default() };
     let by = |name: &str| AuditFilter { actor: Some(name.to_owned()), ..AuditFilter::default() };
     assert_eq!(found_names(&fixture, AuditFilter::default()), all);
     assert_eq!(found_names(&fixture, of(ALICE)), ["group.add_member", "user.create"]);

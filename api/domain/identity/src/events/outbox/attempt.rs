@@ -66,7 +66,7 @@ pub fn claim(tx: &mut Tx<'_>, key: &MessageKey, sender: &SenderProcess) -> TxRes
         mark_in_doubt(tx, stored, RESTORED_REASON.to_owned())?;
         return Ok(TxDecision::Commit(Err(NotDueError)));
     }
-    stored.row.state = MessageState::UnderWay.stored().into();
+    stored.row.state = MessageState::InFlight.stored().into();
     stored.row.attempts += 1;
     (stored.row.node, stored.row.process, stored.row.since_ms) = (sender.node, sender.process, now.0);
     write_row(tx, key, stored.row)?;
@@ -88,7 +88,7 @@ pub fn record_outcome(
     let Some(mut stored) = tx.get::<Outbox>(key)? else { return Ok(TxDecision::NoWrite(())) };
     let is_own = (stored.row.node, stored.row.process) == (sender.node, sender.process);
     // A sender that was presumed dead, because it hung or was cut off, still knows the outcome.
-    let is_unsettled = stored.row.has_state(MessageState::UnderWay) || stored.row.has_state(MessageState::InDoubt);
+    let is_unsettled = stored.row.has_state(MessageState::InFlight) || stored.row.has_state(MessageState::InDoubt);
     let is_open = if claimed { is_unsettled && is_own } else { stored.row.has_state(MessageState::Waiting) };
     if !is_open || (!claimed && *outcome == DeliveryOutcome::NotAttempted) {
         return Ok(TxDecision::NoWrite(()));
@@ -105,7 +105,7 @@ pub fn record_outcome(
 pub(super) fn is_interrupted(row: &OutboxMessage, current: &SenderProcess, now: Timestamp) -> Result<bool, AbortError> {
     let is_earlier_process = row.node == current.node && row.process != current.process;
     let has_timed_out = now.0 >= row.since_ms.saturating_add(row.kind()?.attempt_timeout_ms());
-    Ok(row.has_state(MessageState::UnderWay) && (is_earlier_process || has_timed_out))
+    Ok(row.has_state(MessageState::InFlight) && (is_earlier_process || has_timed_out))
 }
 
 /// Settles a message whose attempt was [interrupted](super::list_interrupted), according to its kind.

@@ -93,7 +93,7 @@ pub fn list_interrupted(view: &View<'_>, current: &SenderProcess) -> Result<Vec<
         return Ok(Vec::new());
     }
     let mut found = Vec::new();
-    for stored in view.scan_index::<UnsettledByState>(&(MessageState::UnderWay.stored(),))? {
+    for stored in view.scan_index::<UnsettledByState>(&(MessageState::InFlight.stored(),))? {
         if found.len() < MAX_INTERRUPTED && is_interrupted(&stored.row, current, view.now())? {
             found.push(stored.key);
         }

@@ -34,7 +34,7 @@ pub struct NewMessage<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum OutboxError {
     /// The queue has reached the [budget](Priority::budget) for the message's priority.
-    #[error("too many messages are waiting to be sent; woadctl mail list shows why")]
+    #[error("too many messages are waiting to be sent; woadctl email list shows why")]
     Full,
     /// The content is larger than [`MAX_CONTENT_BYTES`].
     #[error("a message must be at most 64 KiB")]

@@ -73,7 +73,7 @@ stored! {
         /// Waiting to be sent, now or later.
         Waiting 1 "waiting",
         /// Being sent.
-        UnderWay 2 "under-way",
+        InFlight 2 "under-way",
         /// The message may or may not have been delivered; an operator must decide.
         InDoubt 3 "in-doubt",
         /// The recipient accepted the message.
@@ -262,7 +262,7 @@ impl Index for UnsettledByState {
     const NAME: &'static str = "unsettled messages";
     const UNIQUE: bool = false;
     fn keys(_: &MessageKey, row: &OutboxMessage) -> Vec<Self::Key> {
-        let state = [MessageState::UnderWay, MessageState::InDoubt].into_iter().find(|state| row.has_state(*state));
+        let state = [MessageState::InFlight, MessageState::InDoubt].into_iter().find(|state| row.has_state(*state));
         state.map(|state| (state.stored(), row.kind_byte())).into_iter().collect()
     }
 }

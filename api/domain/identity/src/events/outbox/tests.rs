@@ -74,7 +74,7 @@ fn a_message_is_sent_once_and_its_content_is_deleted() {
         |tx| resolve_late(tx, &key)
     ));
     finish_attempt(&fixture, &key, &OTHER, &DeliveryOutcome::Deferred("not its attempt".into()));
-    assert_eq!((due_keys(&fixture), state(&fixture, &key)), (vec![], MessageState::UnderWay));
+    assert_eq!((due_keys(&fixture), state(&fixture, &key)), (vec![], MessageState::InFlight));
     finish_attempt(&fixture, &key, &FIRST, &DeliveryOutcome::Sent("250 queued".into()));
     assert_eq!(state_and_content(&fixture, &key), (MessageState::Sent, None));
     let listed =
@@ -100,7 +100,7 @@ fn after_a_crash_webhooks_are_resent_and_emails_are_held() {
     for key in [&email, &webhook] {
         assert!(try_claim(&fixture, key, &FIRST));
     }
-    let found = |own: SenderProcess| fixture.store.with_view(|view| list_interrupted(view, &own)).unwrap();
+    let found = |item: SenderProcess| fixture.store.with_view(|view| list_interrupted(view, &item)).unwrap();
     assert_eq!((found(FIRST), found(OTHER)), (vec![], vec![]), "they may yet be at it");
     // The node has restarted as a new process.
     let restarted = SenderProcess { process: 2, ..FIRST };
@@ -118,7 +118,7 @@ fn after_a_crash_webhooks_are_resent_and_emails_are_held() {
     assert_eq!(
         state_and_content(&fixture, &email),
         (MessageState::InDoubt, Some(self::email_to("ann@example.org"))),
-        "until somebody decides"
+        "until an operator decides"
     );
 }
 
@@ -172,7 +172,7 @@ fn the_backoff_grows_until_the_message_fails() {
     }
     assert_eq!(delays[..9], [0, 1, 4, 16, 64, 256, 1_024, 4_096, 10_800]);
     assert_eq!((delays.iter().sum::<u64>(), state(&fixture, &key)), (RETRY_PERIOD.as_secs(), MessageState::Failed));
-    assert!(state_and_content(&fixture, &key).1.is_some(), "somebody may want to send it all the same");
+    assert!(state_and_content(&fixture, &key).1.is_some(), "an operator may still want to send it");
 }
 
 #[test]
@@ -194,7 +194,7 @@ fn a_destination_with_a_backlog_hides_no_other() {
         enqueue_message(&fixture, &webhook_to(&format!("https://a.example.org/{number}")), "").unwrap();
     }
     let [other, email] = [webhook_to("https://b.example.org/"), email_to("ann@example.org")]
-        .map(|one| enqueue_message(&fixture, &one, "").unwrap());
+        .map(|item| enqueue_message(&fixture, &item, "").unwrap());
     let turns = due_keys(&fixture);
     assert!(turns.contains(&other) && turns.contains(&email) && turns.len() < 40, "{turns:?}");
 }
@@ -231,7 +231,7 @@ fn only_operators_can_act_on_messages() {
     assert!(try_claim(&fixture, &key, &FIRST));
     assert_eq!(
         fixture.transact(|tx| discard(tx, &key, &root())),
-        Err(MessageActionError::WrongState(MessageState::UnderWay))
+        Err(MessageActionError::WrongState(MessageState::InFlight))
     );
     finish_attempt(&fixture, &key, &FIRST, &DeliveryOutcome::Unknown("no answer".into()));
     fixture.transact(|tx| retry(tx, &key, &root())).unwrap();

@@ -14,11 +14,10 @@ pub use counter::{UsageCounter, UsageCounts};
 pub use record::{DailyStats, DailyStatsRecord, flush_delay, write_counts};
 pub use usage::{DailySeries, UsageStats, load_usage};
 
-use raft_store_core::Timestamp;
+use raft_store_core::{DAY_MS, Timestamp};
 
 /// Number of days in a reporting window.
 pub const WINDOW_DAYS: usize = 14;
-const DAY_MS: u64 = 24 * 3600 * 1000;
 
 /// Returns the number of the UTC day, counted from the Unix epoch.
 #[must_use]

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use raft_store_core::{AbortError, ClusterLevel, Read as _, Table, TableId, Timestamp, Tx, TxDecision};
+use raft_store_core::{AbortError, ClusterLevel, DAY_MS, Read as _, Table, TableId, Timestamp, Tx, TxDecision};
 
+use super::WINDOW_DAYS;
 use super::counter::UsageCounts;
-use super::{DAY_MS, WINDOW_DAYS};
 use crate::ids::RealmId;
 use crate::tables;
 

@@ -1,11 +1,10 @@
 //! The terms that decide which AUP signatures are valid, and until when.
 
-use raft_store_core::Timestamp;
+use raft_store_core::{DAY_MS, Timestamp};
 
 use super::SIGNATURE_REQUESTED;
 use crate::user::User;
 
-const DAY_MS: u64 = 24 * 3600 * 1000;
 /// The default grace period: how long users can continue without a new signature after the AUP changes.
 pub const DEFAULT_GRACE_MS: u64 = 14 * DAY_MS;
 

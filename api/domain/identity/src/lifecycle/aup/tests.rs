@@ -2,7 +2,7 @@
 
 use prost::Message as _;
 use raft_store_core::apply::ApplyPosition;
-use raft_store_core::{Batch, ClusterLevel, Kv as _, Timestamp};
+use raft_store_core::{Batch, ClusterLevel, DAY_MS, Kv as _, Timestamp};
 
 use super::*;
 use crate::access::Caller;
@@ -19,7 +19,6 @@ use crate::user::{Provenance, UserPatch};
 use crate::{access_blocker, password, user};
 
 const DAY: u64 = 24 * 3600;
-const DAY_MS: u64 = DAY * 1000;
 const URL: &str = "https://vo.example.org/rules";
 
 fn patch(renewal: SignatureRenewal) -> AupPatch {
@@ -139,8 +138,8 @@ fn typo_is_fixed_without_new_signatures() {
     let third = set_aup(&fixture, &AupPatch { text: Some(text.into()), ..AupPatch::default() }).unwrap();
     assert_eq!(third.row.text, "Be kind.\n    Always.");
     assert_eq!(third.terms.grace_until_ms, START.0 + 15 * DAY_MS);
-    let said: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
-    assert!(said.ends_with(&["rules.create", "rules.update", "rules.update"].map(str::to_owned)), "{said:?}");
+    let events: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
+    assert!(events.ends_with(&["rules.create", "rules.update", "rules.update"].map(str::to_owned)), "{events:?}");
 }
 
 #[test]
@@ -229,11 +228,11 @@ fn login_leads_to_the_aup_and_continues_after_signing() {
     let attempt = begin_attempt(fixture, "anna", "198.51.100.1", None).unwrap();
     let token = TokenHash::digest(&fixture.revision().0.to_be_bytes());
     let progress = complete_attempt(fixture, &attempt, true, None).unwrap();
-    assert_eq!(progress, SignInProgress::ActionRequired(access_blocker::AccessBlocker::RulesUnsigned));
+    assert_eq!(progress, SignInProgress::ActionRequired(access_blocker::AccessBlocker::AupUnsigned));
 
     let next = TokenHash::digest(b"next");
     let accept =
-        |shown| fixture.transact(|tx| pending::sign_aup(tx, &vo(), &token, shown, next, &caller_from("198.51.100.1")));
+        |item| fixture.transact(|tx| pending::sign_aup(tx, &vo(), &token, item, next, &caller_from("198.51.100.1")));
     assert_eq!(
         accept(aup.terms.since_ms - 1),
         Err(SignAupStepError::SigningFailed(SignAupError::VersionChanged)),

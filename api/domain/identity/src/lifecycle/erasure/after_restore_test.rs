@@ -7,7 +7,7 @@ use super::status_test::try_import;
 use super::tests::{BERT, MIRA, PSEUDONYM, erase_completely, remaining_traces, run_erasure_job, setup, traces};
 use super::*;
 use crate::ids::UserId;
-use crate::restore::testing::{begin_restore, find_revocations as withdrawn, fork_restore_point};
+use crate::restore::testing::{begin_restore, find_revocations, fork_restore_point};
 use crate::restore::{RevocationKind, RevocationTarget};
 use crate::session::testing::{create_user, set_active};
 use crate::signin::testing::HOME_IP;
@@ -65,9 +65,9 @@ fn revocations_by_a_user_who_was_later_erased_do_not_block_a_restore() {
     fixture.commit(|tx| {
         event::record(tx, &chain, "consent.remove", &MIRA.to_string(), json!({ "client": "fts" }), &mira).unwrap();
     });
-    assert_eq!(withdrawn(&before, &fixture).len(), 1);
+    assert_eq!(find_revocations(&before, &fixture).len(), 1);
     erase_completely(&fixture, MIRA, PSEUDONYM);
-    assert!(withdrawn(&before, &fixture).is_empty());
+    assert!(find_revocations(&before, &fixture).is_empty());
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn a_restore_with_missing_events_does_not_count_erased_users_as_deleted() {
     for number in first..=events() {
         fixture.store.run(|tx| audit::erase_event(tx, &AuditChain::Realm("vo".to_owned()), number, &root())).unwrap();
     }
-    let found = withdrawn(&before, &fixture);
+    let found = find_revocations(&before, &fixture);
     let deleted =
         found.iter().filter(|erasure| erasure.kind == RevocationKind::Deletion).map(|erasure| erasure.object.clone());
     assert_eq!(deleted.collect::<Vec<_>>(), [RevocationTarget::User(BERT)]);

@@ -57,7 +57,11 @@ fn an_erased_user_cannot_return_until_readmitted() {
     assert_eq!(update(), Err(UpdateUserError::Erased));
     let link = || fixture.transact(|tx| user::add_certificate(tx, &vo(), other, &certificate(), by, &root())).map(drop);
     assert_eq!(link(), Err(LinkIdentityError::Erased(user::IdentityKind::Certificate)));
-    assert_eq!(remaining_traces(&fixture, &traces()[..1]), Vec::<&str>::new(), "what is refused leaves nothing either");
+    assert_eq!(
+        remaining_traces(&fixture, &traces()[..1]),
+        Vec::<&str>::new(),
+        "a rejected request leaves no trace either"
+    );
 
     let readmit = |login: &str| fixture.transact(|tx| readmit(tx, &vo(), login, &root()));
     assert_eq!(readmit("bert"), Err(ReadmitError::NotErased));

@@ -260,7 +260,7 @@ fn the_audit_log_keeps_the_actions_of_other_users() {
     erase_completely(&fixture, MIRA, PSEUDONYM);
     assert_eq!(events_mentioning(&fixture, MIRA), []);
     let logged = events_mentioning(&fixture, PSEUDONYM);
-    let event = |what: &str| logged.iter().find(|(name, _)| name == what).map(|(_, event)| event.clone()).unwrap();
+    let event = |item: &str| logged.iter().find(|(name, _)| name == item).map(|(_, event)| event.clone()).unwrap();
     let suspended = event("user.suspend");
     assert_eq!((&suspended["actor"]["id"], &suspended["address"]), (&json!("ada"), &json!(OFFICE)));
     let signed_in = event("session.start");
@@ -272,7 +272,7 @@ fn the_audit_log_keeps_the_actions_of_other_users() {
     let removed_counts = event("user.erased");
     assert!(removed_counts["changes"]["removed"]["sessions"].as_u64().unwrap() > 0, "{removed_counts}");
     for kept in [ATTACKER_IP, OFFICE, &BERT.to_string()] {
-        assert!(fixture.state_contains(kept.as_bytes()), "{kept} is somebody else's");
+        assert!(fixture.state_contains(kept.as_bytes()), "{kept} belongs to another user");
     }
     let (events, head) =
         fixture.store.with_view(|view| Ok((view.audit_events("vo", 1, 999)?, view.audit_head("vo")?))).unwrap();

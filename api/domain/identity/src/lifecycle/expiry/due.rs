@@ -60,7 +60,7 @@ fn delay_ms(read: &impl Read, realm: &RealmId, state: &ExpiryState) -> Result<Op
     };
     let sent = match &email {
         Some(email) => match email.state()? {
-            MessageState::Waiting | MessageState::UnderWay if read.now().0 < email.ends_ms => return Ok(None),
+            MessageState::Waiting | MessageState::InFlight if read.now().0 < email.ends_ms => return Ok(None),
             MessageState::Sent => email.since_ms,
             _ => 0,
         },

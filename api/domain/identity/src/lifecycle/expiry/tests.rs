@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use prost::Message as _;
-use raft_store_core::{Key as _, Read as _, Timestamp};
+use raft_store_core::{DAY_MS, Key as _, Read as _, Timestamp};
 
 use super::*;
 use crate::access_blocker::{self, AccessBlocker, AccessMethod};
@@ -14,7 +14,6 @@ use crate::realm::{self, RealmPatch, SettingsPatch};
 use crate::testing::{START, TestRealm, root, vo};
 use crate::user::{self, NewUser, Provenance, UserNotBefore, UserPatch};
 
-const DAY_MS: u64 = 86_400_000;
 const HOUR_MS: u64 = 3_600_000;
 const MIRA: UserId = UserId([1; 16]);
 
@@ -56,7 +55,7 @@ fn stage_and_deadline(fixture: &TestRealm) -> Option<(ExpiryStage, u64)> {
 
 #[test]
 fn an_end_date_takes_effect_unless_the_realm_has_a_grace_period() {
-    for (grace, expected) in [(0, Some(AccessBlocker::Ended)), (7, None)] {
+    for (grace, expected) in [(0, Some(AccessBlocker::Expired)), (7, None)] {
         let fixture = setup_with_grace(grace);
         set_end_time(&fixture, Some(START.0 + 1000));
         assert_eq!(blocker(&fixture), None);
@@ -92,19 +91,19 @@ fn a_user_who_expired_before_the_grace_period_was_enabled_stays_blocked() {
     set_end_time(&fixture, Some(START.0 + 1000));
     fixture.advance_seconds(60);
     set_grace_days(&fixture, 7);
-    assert_eq!(blocker(&fixture), Some(AccessBlocker::Ended));
+    assert_eq!(blocker(&fixture), Some(AccessBlocker::Expired));
     let exempt = user::Label { name: IGNORE_LABEL.into(), ..user::Label::default() };
     let realm = fixture.realm();
     fixture.transact(|tx| user::set_label(tx, &realm, MIRA, &exempt, &root())).unwrap();
     assert_eq!(blocker(&fixture), None, "an administrator lets them in");
     fixture.transact(|tx| user::remove_label(tx, &realm, MIRA, "", IGNORE_LABEL, &root())).unwrap();
-    assert_eq!(blocker(&fixture), Some(AccessBlocker::Ended));
+    assert_eq!(blocker(&fixture), Some(AccessBlocker::Expired));
     for active in [false, true] {
         fixture.transact(|tx| user::set_status(tx, &vo(), MIRA, active, &root())).unwrap();
     }
-    assert_eq!(blocker(&fixture), None, "and so does whoever restores them, for the grace");
+    assert_eq!(blocker(&fixture), None, "restoring the user also starts the grace period");
     set_grace_days(&fixture, 0);
-    assert_eq!(blocker(&fixture), Some(AccessBlocker::Ended));
+    assert_eq!(blocker(&fixture), Some(AccessBlocker::Expired));
 }
 
 #[test]
@@ -132,7 +131,7 @@ fn a_stage_lasts_until_its_date_and_as_long_as_its_email_promised() {
     assert!(!due(&state.clone().with_notice(0, None), u64::MAX / 2), "there is no next stage");
 
     let notified = state.with_notice(until, Some(message));
-    assert!(!due(&notified, until), "nobody could read it yet");
+    assert!(!due(&notified, until), "the email has not been delivered yet");
     fixture.commit(|tx| {
         let at = ("vo".to_owned(), message);
         let row = tx.get::<Outbox>(&at).unwrap().unwrap().row;

@@ -48,7 +48,7 @@ impl GroupRequestState {
 pub struct GroupRequest {
     /// The id of the requesting user.
     #[prost(bytes = "vec", tag = "1")]
-    pub person: Vec<u8>,
+    pub user: Vec<u8>,
     /// The id of the group.
     #[prost(bytes = "vec", tag = "2")]
     pub group: Vec<u8>,
@@ -85,7 +85,7 @@ impl GroupRequest {
     /// # Errors
     /// When the record holds no valid id.
     pub fn user(&self) -> Result<UserId, AbortError> {
-        decode_id(&self.person).map(UserId)
+        decode_id(&self.user).map(UserId)
     }
 
     /// Returns the requested group.
@@ -180,7 +180,7 @@ mod tests {
     #[test]
     fn records_keep_their_encoding() {
         let request = GroupRequest {
-            person: vec![1; 16],
+            user: vec![1; 16],
             group: vec![2; 16],
             state: 3,
             notes: "I run the shifts.".into(),

@@ -84,7 +84,7 @@ pub fn create_refresh_token(
         ..Grant::default()
     };
     if imported.exchanged {
-        consent::note_exchange(tx, &realm.key, &client.row, &grant, expires_ms, &realm.row.path_scopes)?;
+        consent::record_exchange(tx, &realm.key, &client.row, &grant, expires_ms, &realm.row.path_scopes)?;
     }
     let (id, current) = refresh::derive_imported(tx, &realm.key, &imported.digest)?;
     let created_ms = imported.issued_ms.min(now);

@@ -80,7 +80,7 @@ enum LogoutDestination {
     /// A URL.
     At(String),
     /// The client that requested the logout, with the ID of its request and its relay state.
-    Answer(String, String, String),
+    Response(String, String, String),
 }
 
 /// The applications that a browser must visit after its session has ended, and its final destination.
@@ -181,7 +181,7 @@ impl LogoutRound {
         }
         Ok(LogoutStep::Finish(match self.end {
             LogoutDestination::At(url) => Some(url),
-            LogoutDestination::Answer(client, request, relay_state) => {
+            LogoutDestination::Response(client, request, relay_state) => {
                 (find_client(read, realm, &client)?.and_then(|client| client.row.saml)).and_then(|saml| {
                     idp.single_logout(&saml.application).build_response_url((&request, &relay_state), id, now)
                 })
@@ -226,9 +226,9 @@ pub fn handle_request(
     let request = match idp.single_logout(&saml.application).verify_request(received, tx.now().seconds()) {
         Ok(request) if request.id.len() <= MAX_RELAY_STATE_BYTES => request,
         Ok(_) => return reject(SamlError::TooLarge("1024 bytes of an ID").into()),
-        Err(fault) => return reject(fault.into()),
+        Err(failure) => return reject(failure.into()),
     };
-    let end = LogoutDestination::Answer(client.key.1.to_string(), request.id.clone(), received.relay_state.clone());
+    let end = LogoutDestination::Response(client.key.1.to_string(), request.id.clone(), received.relay_state.clone());
     if let Some((user, sid)) = find_target_session(tx, &client.key, &request, browser_session)? {
         let user_key = (realm.key.clone(), user);
         let mut participants = backchannel::get(tx, &user_key)?;

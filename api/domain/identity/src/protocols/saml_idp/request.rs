@@ -74,8 +74,9 @@ impl PendingSamlRequest {
             Some("X509" | "TLSClient") => methods.contains(&Amr::Certificate),
             _ => is_mfa_class(class) && actual == Some(Acr::MultiFactor),
         };
-        let has_password =
-            requested.iter().any(|class| class.strip_prefix(CLASS_PREFIX).is_some_and(|it| it.starts_with("Password")));
+        let has_password = requested
+            .iter()
+            .any(|class| class.strip_prefix(CLASS_PREFIX).is_some_and(|value| value.starts_with("Password")));
         let accepts_actual = requested.is_empty() || (!self.request.exact && has_password);
         let actual = actual.map_or_else(|| format!("{CLASS_PREFIX}unspecified"), |acr| acr.name().to_owned());
         requested.iter().find(is_satisfied).cloned().or_else(|| accepts_actual.then_some(actual))
@@ -151,7 +152,7 @@ pub fn begin_login(
     match saml.application.verify_authn_request(received, &endpoint_url_for(&realm.row, SSO_PATH), read.now().seconds())
     {
         Ok(request) => build_authorization_url(read, &client, request, &received.relay_state),
-        Err(fault) => Ok(Err(fault.into())),
+        Err(failure) => Ok(Err(failure.into())),
     }
 }
 

@@ -97,8 +97,8 @@ pub fn resolve_attributes(
     let Some(user) = user::find_by_certificate(read, realm, certificate)? else { return unknown() };
     match access_blocker::find(read, &user, AccessMethod::VomsProxy)? {
         None => {}
-        Some(AccessBlocker::RulesUnsigned) => {
-            return Ok(Err(VomsDenial::AupUnsigned(UserBlockedError::new(&user, AccessBlocker::RulesUnsigned))));
+        Some(AccessBlocker::AupUnsigned) => {
+            return Ok(Err(VomsDenial::AupUnsigned(UserBlockedError::new(&user, AccessBlocker::AupUnsigned))));
         }
         Some(_) => {
             let (subject, issuer) = names();
@@ -138,9 +138,10 @@ pub fn resolve_attributes(
     omitted += fill_within_limit(&mut fqans, selected.iter().map(|fqan| fqan.format(vo.row.short_fqans)), String::len);
     let (user, row) = (user.key.1, user.row);
     let user_name = row.user_name;
-    let nickname = !row.attributes.iter().any(|one| one.name == NICKNAME);
+    let nickname = !row.attributes.iter().any(|attribute| attribute.name == NICKNAME);
     let nickname = nickname.then(|| (NICKNAME.to_owned(), user_name.clone()));
-    let attributes = nickname.into_iter().chain(row.attributes.into_iter().map(|one| (one.name, one.value)));
+    let attributes =
+        nickname.into_iter().chain(row.attributes.into_iter().map(|attribute| (attribute.name, attribute.value)));
     omitted += fill_within_limit(&mut generic, attributes, |(name, value)| name.len() + value.len());
     Ok(Ok(VomsAttributes { user_id: user, user_name, fqans, is_order_satisfied: in_order, generic, omitted, ends_ms }))
 }

@@ -111,7 +111,7 @@ fn check(fixture: &VoFixture, roles: &BTreeSet<String>) {
                 (without_roles, plain.union(&requested).cloned().collect::<BTreeSet<_>>())
             })
         };
-        assert_eq!(reported(token), reported(certificate), "person {user}");
+        assert_eq!(reported(token), reported(certificate), "user {user}");
     }
     let vo = fixture.vo();
     for group in 0..=GROUPS {

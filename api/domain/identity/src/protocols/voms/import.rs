@@ -71,7 +71,7 @@ pub fn import(
     };
     let warnings = match new.validate(&vo.row.host, i64::try_from(now.seconds()).unwrap_or(i64::MAX)) {
         Ok(warnings) => warnings,
-        Err(fault) => return reject(fault.into()),
+        Err(failure) => return reject(failure.into()),
     };
     let (subject, issuer) = (new.subject().to_openssl(), new.issuer().to_openssl());
     let current =

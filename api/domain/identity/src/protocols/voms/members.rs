@@ -81,12 +81,12 @@ pub(crate) fn list_members(
     let (now, page) = (view.now(), group::list_members(view, realm, group.key.1, after, limit)?);
     let next = if page.len() < limit { None } else { page.last().map(|last| last.key.1) };
     let mut members = Vec::with_capacity(page.len());
-    for membership in page.into_iter().filter(|one| one.row.starts_ms <= now.0) {
+    for membership in page.into_iter().filter(|item| item.row.starts_ms <= now.0) {
         let Some(user) = user::get(view, realm, membership.key.1)? else { continue };
         if access_blocker::find_in_realm(view, &realm_record.row, &user, AccessMethod::VoMembers)?.is_some() {
             continue;
         }
-        let names = user.row.certificates.iter().filter_map(|one| X500Name::parse(&one.subject).ok());
+        let names = user.row.certificates.iter().filter_map(|certificate| X500Name::parse(&certificate.subject).ok());
         let mut subjects: Vec<String> = names.map(|name| name.to_openssl()).collect();
         subjects.sort_unstable();
         subjects.dedup();

@@ -22,8 +22,8 @@ pub fn proxy_fqans(proxies: &[Vec<Vec<u8>>], vo: Option<&VoName>) -> Option<BTre
         let read = certificates.iter().map(|der| AttributeCertificate::from_der(der).ok());
         // An unparseable certificate contains no FQANs and belongs to no VO.
         let relevant: Vec<_> =
-            read.filter(|one| vo.is_none_or(|vo| one.as_ref().is_some_and(|one| belongs_to_vo(one, vo)))).collect();
-        let fqans = || relevant.iter().flatten().flat_map(|one| &one.fqans);
+            read.filter(|item| vo.is_none_or(|vo| item.as_ref().is_some_and(|item| belongs_to_vo(item, vo)))).collect();
+        let fqans = || relevant.iter().flatten().flat_map(|item| &item.fqans);
         (!relevant.is_empty()).then(|| fqans().filter_map(|text| Fqan::parse(text).ok()).collect::<BTreeSet<_>>())
     };
     proxies.iter().filter_map(fqans_of_proxy).reduce(|all, next| all.intersection(&next).cloned().collect())

@@ -115,8 +115,8 @@ fn new_vo_signs_once_the_ca_has_issued_its_certificate() {
     let renewal = sign_csr(&cms.request(None).unwrap(), "CA 1", 2031);
     assert_eq!(cms.import(&renewal, None), Ok(SignerSlot::Current));
     assert_eq!(cms.import(&renewal, None), Ok(SignerSlot::Current), "twice is once");
-    let what: Vec<_> = cms.0.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
-    assert_eq!(what[1..], ["vo.create", "vo.request_certificate", "vo.import_signer", "vo.import_signer"]);
+    let event_names: Vec<_> = cms.0.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
+    assert_eq!(event_names[1..], ["vo.create", "vo.request_certificate", "vo.import_signer", "vo.import_signer"]);
 }
 
 #[test]

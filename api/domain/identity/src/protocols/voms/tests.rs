@@ -428,9 +428,9 @@ fn each_group_is_explained_with_its_scope() {
     let explained = fixture.store.with_view(|view| explain(view, &fixture.vo(), uid(1))).unwrap();
     let lines: Vec<String> = explained
         .iter()
-        .map(|one| match &one.fqan {
-            Ok((fqan, kind)) => format!("{} {fqan} {kind:?} {}", one.group, one.scope),
-            Err(reason) => format!("{} {reason:?}", one.group),
+        .map(|item| match &item.fqan {
+            Ok((fqan, kind)) => format!("{} {fqan} {kind:?} {}", item.group, item.scope),
+            Err(reason) => format!("{} {reason:?}", item.group),
         })
         .collect();
     assert_eq!(

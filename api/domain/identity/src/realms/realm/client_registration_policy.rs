@@ -6,7 +6,7 @@ use raft_store_core::AbortError;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientRegistrationPolicy {
     /// Client registration is disabled.
-    Nobody,
+    Disabled,
     /// Signed-in users may register clients.
     Users,
     /// Anyone may register clients, so that programs can register themselves.
@@ -15,13 +15,13 @@ pub enum ClientRegistrationPolicy {
 
 impl ClientRegistrationPolicy {
     /// All policies.
-    pub const ALL: [Self; 3] = [Self::Nobody, Self::Users, Self::Anyone];
+    pub const ALL: [Self; 3] = [Self::Disabled, Self::Users, Self::Anyone];
 
     /// Returns the policy's name in the admin API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Nobody => "nobody",
+            Self::Disabled => "nobody",
             Self::Users => "people",
             Self::Anyone => "anyone",
         }
@@ -37,7 +37,7 @@ impl ClientRegistrationPolicy {
     pub(super) const fn stored(self) -> i32 {
         match self {
             Self::Users => 0,
-            Self::Nobody => 1,
+            Self::Disabled => 1,
             Self::Anyone => 2,
         }
     }

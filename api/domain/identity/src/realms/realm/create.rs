@@ -101,8 +101,8 @@ pub fn create(
     if new.issuer.has_path() && tx.level() < raft_store_core::ClusterLevel::RELEASE_0_3 {
         return reject(CreateRealmError::IssuerPathNeedsUpgrade);
     }
-    if let Some(fault) = new.settings.find_level_error(tx.level()) {
-        return reject(CreateRealmError::InvalidSetting(fault));
+    if let Some(failure) = new.settings.find_level_error(tx.level()) {
+        return reject(CreateRealmError::InvalidSetting(failure));
     }
     let mut row = Realm {
         issuer: new.issuer.as_str().to_owned(),

@@ -12,7 +12,7 @@ macro_rules! declare_editable_field {
         pub enum EditableField {
             $($(#[$about])* $part,)+
             /// A field that realms can also request from users.
-            Asked(ProfileField),
+            Profile(ProfileField),
         }
 
         impl EditableField {
@@ -21,7 +21,7 @@ macro_rules! declare_editable_field {
                     $($name => Some(Self::$part),)+
                     // INDIGO IAM treats the two parts of a name separately.
                     "surname" => Some(Self::Name),
-                    _ => ProfileField::parse(name).map(Self::Asked),
+                    _ => ProfileField::parse(name).map(Self::Profile),
                 }
             }
         }
@@ -47,11 +47,11 @@ const DEFAULT_FIELDS: [EditableField; 10] = [
     EditableField::Language,
     EditableField::Gender,
     EditableField::Email,
-    EditableField::Asked(ProfileField::Nickname),
-    EditableField::Asked(ProfileField::Phone),
-    EditableField::Asked(ProfileField::Address),
-    EditableField::Asked(ProfileField::Website),
-    EditableField::Asked(ProfileField::Birthdate),
+    EditableField::Profile(ProfileField::Nickname),
+    EditableField::Profile(ProfileField::Phone),
+    EditableField::Profile(ProfileField::Address),
+    EditableField::Profile(ProfileField::Website),
+    EditableField::Profile(ProfileField::Birthdate),
 ];
 /// The keyword for "no fields".
 const NONE_KEYWORD: &str = "none";
@@ -103,7 +103,7 @@ impl EditableFields {
 
     /// Iterates over the editable fields that realms can also request, in the order of the setting.
     pub fn profile_fields(&self) -> impl Iterator<Item = &ProfileField> {
-        self.0.iter().filter_map(|field| if let EditableField::Asked(field) = field { Some(field) } else { None })
+        self.0.iter().filter_map(|field| if let EditableField::Profile(field) = field { Some(field) } else { None })
     }
 
     /// Returns what remains of a patch after removing the fields that users may change themselves, and those that would
@@ -127,10 +127,11 @@ impl EditableFields {
     /// differ.
     fn allows_attribute_changes(&self, old: &[Attribute], new: &[Attribute]) -> bool {
         let own: Vec<&str> = self.profile_fields().filter_map(ProfileField::attribute).collect();
-        let same =
-            |one: &Attribute, all: &[Attribute]| all.iter().any(|own| own.name == one.name && own.value == one.value);
-        let changed = old.iter().filter(|one| !same(one, new)).chain(new.iter().filter(|one| !same(one, old)));
-        !own.is_empty() && changed.into_iter().all(|one| own.contains(&one.name.as_str()))
+        let same = |one: &Attribute, all: &[Attribute]| {
+            all.iter().any(|item| item.name == one.name && item.value == one.value)
+        };
+        let changed = old.iter().filter(|item| !same(item, new)).chain(new.iter().filter(|item| !same(item, old)));
+        !own.is_empty() && changed.into_iter().all(|item| own.contains(&item.name.as_str()))
     }
 }
 
@@ -151,17 +152,17 @@ impl EditableField {
                 part.timezone = patch.timezone.take();
             }
             Self::Gender => part.gender = patch.gender.take(),
-            Self::Asked(ProfileField::Affiliation) => part.affiliation = patch.affiliation.take(),
-            Self::Asked(ProfileField::Phone) => part.phones = patch.phones.take(),
-            Self::Asked(ProfileField::Address) => part.addresses = patch.addresses.take(),
-            Self::Asked(ProfileField::Title) => part.title = patch.title.take(),
-            Self::Asked(ProfileField::Nickname) => part.nick_name = patch.nick_name.take(),
-            Self::Asked(ProfileField::Website) => {
+            Self::Profile(ProfileField::Affiliation) => part.affiliation = patch.affiliation.take(),
+            Self::Profile(ProfileField::Phone) => part.phones = patch.phones.take(),
+            Self::Profile(ProfileField::Address) => part.addresses = patch.addresses.take(),
+            Self::Profile(ProfileField::Title) => part.title = patch.title.take(),
+            Self::Profile(ProfileField::Nickname) => part.nick_name = patch.nick_name.take(),
+            Self::Profile(ProfileField::Website) => {
                 part.website = patch.website.take();
                 part.profile_url = patch.profile_url.take();
             }
-            Self::Asked(ProfileField::Birthdate) => part.birthdate = patch.birthdate.take(),
-            Self::Email | Self::Asked(ProfileField::Attribute(_)) => {}
+            Self::Profile(ProfileField::Birthdate) => part.birthdate = patch.birthdate.take(),
+            Self::Email | Self::Profile(ProfileField::Attribute(_)) => {}
         }
         part
     }

@@ -30,7 +30,7 @@ pub use create::{CreateRealmError, MAX_HOSTS, NewRealm, create};
 pub use editable_fields::{EditableField, EditableFields, InvalidEditableFieldError};
 pub use host::{HostName, InvalidHostError};
 pub use issuer::{InvalidIssuerError, Issuer};
-pub use logo::{Logo, LogoError, Logos, MAX_LOGO_BYTES, MAX_LOGO_SIDE, get_logo, validate as check_logo};
+pub use logo::{Logo, LogoError, Logos, MAX_LOGO_BYTES, MAX_LOGO_SIDE, get_logo, validate as validate_logo};
 pub use mfa_requirement::MfaRequirement;
 pub use profile_fields::{FieldRequirement, InvalidProfileFieldError, ProfileField, ProfileFields};
 pub use record::{AllRealms, Realm, RealmByHost, RealmByIssuer, RealmNotBefore, RealmSettings, Realms};

@@ -117,8 +117,8 @@ impl ProfileField {
             Self::Website => &user.website,
             Self::Birthdate => &user.birthdate,
             Self::Attribute(_) => {
-                let own = user.attributes.iter().find(|own| Some(own.name.as_str()) == self.attribute());
-                own.map_or("", |own| &own.value)
+                let own = user.attributes.iter().find(|attribute| Some(attribute.name.as_str()) == self.attribute());
+                own.map_or("", |item| &item.value)
             }
         }
     }
@@ -160,7 +160,7 @@ impl ProfileFields {
             let (name, requirement) = entry.split_once('=').ok_or_else(invalid)?;
             let requirement = FieldRequirement::ALL
                 .into_iter()
-                .find(|one| one.name().eq_ignore_ascii_case(requirement))
+                .find(|item| item.name().eq_ignore_ascii_case(requirement))
                 .ok_or_else(invalid)?;
             let name = match name.to_ascii_lowercase().as_str() {
                 "notes" => {
@@ -241,7 +241,7 @@ impl ProfileFields {
             ProfileField::Attribute(_) => {
                 let name = field.attribute().unwrap_or_default();
                 let attributes = new.attributes.get_or_insert_default();
-                attributes.retain(|one| one.name != name);
+                attributes.retain(|attribute| attribute.name != name);
                 if is_set {
                     attributes.push(Attribute { name: name.to_owned(), value, ..Attribute::default() });
                 }

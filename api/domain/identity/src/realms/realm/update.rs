@@ -105,8 +105,8 @@ pub fn update(
     let mut row = stored.row.clone();
     let mut changed: Vec<&str> = Vec::new();
     if let Some(name) = &patch.display_name {
-        if let Err(fault) = text::validate(name, 0, super::create::MAX_DISPLAY_NAME) {
-            return reject(UpdateRealmError::InvalidDisplayName(fault));
+        if let Err(failure) = text::validate(name, 0, super::create::MAX_DISPLAY_NAME) {
+            return reject(UpdateRealmError::InvalidDisplayName(failure));
         }
         if row.display_name != *name {
             changed.push("display_name");
@@ -129,14 +129,14 @@ pub fn update(
     let old = stored.row.settings()?;
     let settings = match patch.settings.apply_to(old.clone()) {
         Ok(settings) => settings,
-        Err(fault) => return reject(UpdateRealmError::InvalidSetting(fault)),
+        Err(failure) => return reject(UpdateRealmError::InvalidSetting(failure)),
     };
-    if let Some(fault) = settings
+    if let Some(failure) = settings
         .find_limit_error()
         .or_else(|| settings.find_host_error(&row.hosts))
         .or_else(|| settings.find_level_error(tx.level()))
     {
-        return reject(UpdateRealmError::InvalidSetting(fault));
+        return reject(UpdateRealmError::InvalidSetting(failure));
     }
     if settings != old {
         changed.push("settings");
@@ -150,7 +150,7 @@ pub fn update(
     let logo = match &patch.logo {
         Some(png) => match logo::set(tx, realm, png)? {
             Ok(changed) => changed,
-            Err(fault) => return reject(UpdateRealmError::InvalidLogo(fault)),
+            Err(failure) => return reject(UpdateRealmError::InvalidLogo(failure)),
         },
         None => false,
     };

@@ -245,7 +245,7 @@ impl<'a> RevocationCollector<'a> {
             }
             RevocationTarget::RoleDefinition(role) => {
                 let kept = event.changes.get("includes").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-                lost_includes(past, last, realm, role)?.iter().any(|lost| kept.iter().all(|kept| kept != lost))
+                lost_includes(past, last, realm, role)?.iter().any(|lost| kept.iter().all(|item| item != lost))
             }
             RevocationTarget::Invitation(id) => is_invitation_invalidated(past, last, realm, *id)?,
             RevocationTarget::Realm | RevocationTarget::Key(_) | RevocationTarget::Event(_) => true,

@@ -115,7 +115,7 @@ pub(super) fn find_losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> 
     add_client_losses(past, last, realm, &mut found)?;
     for_each_record::<Consents>(past, realm, |StoredRecord { key, .. }| {
         if last.get::<Consents>(&key)?.is_none() || last.marker::<ConsentNotBefore>(&key)? > point {
-            found.push(lost_access(RevocationKind::Approval, RevocationTarget::Approval(Box::new((key.1, key.2)))));
+            found.push(lost_access(RevocationKind::Consent, RevocationTarget::Approval(Box::new((key.1, key.2)))));
         }
         Ok(())
     })?;

@@ -160,7 +160,7 @@ fn credentials_changed_by_an_excluded_author_are_not_copied() {
     withdrawals.without_author("sync").unwrap();
 
     let listed: Vec<String> =
-        plan_restore(&past, &last, withdrawals.clone()).reverted.into_iter().map(|one| one.change).collect();
+        plan_restore(&past, &last, withdrawals.clone()).reverted.into_iter().map(|item| item.change).collect();
     assert_eq!(
         listed,
         [

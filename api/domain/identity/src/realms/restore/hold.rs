@@ -88,8 +88,8 @@ pub(crate) const REGISTRATIONS: HoldRule = HoldRule {
     plan: plan_registrations,
 };
 
-pub(crate) const MESSAGES: &str = "queued emails and logout notifications are in doubt (woadctl mail list)";
-pub(crate) const SUBSCRIPTIONS: &str = "event subscriptions are disabled until you run woadctl receiver on; SCIM \
+pub(crate) const MESSAGES: &str = "queued emails and logout notifications are in doubt (woadctl email list)";
+pub(crate) const SUBSCRIPTIONS: &str = "event subscriptions are disabled until you run woadctl subscription enable; SCIM \
     targets then deactivate the users who were created since";
 pub(crate) const EXPIRIES: &str = "notice periods before a suspension or removal start again";
 pub(crate) const LAST_USES: &str = "the inactivity period of accounts and clients starts again at the restore";

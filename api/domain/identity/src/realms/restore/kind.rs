@@ -40,7 +40,7 @@ kinds! {
     /// A refresh token was revoked, or a refresh token, authorization code or device code was reused.
     Grant "grant" "refresh tokens revoked",
     /// A user revoked their consent to a client.
-    Approval "approval" "consents revoked",
+    Consent "approval" "consents revoked",
     /// A user was suspended.
     Suspension "suspension" "users suspended",
     /// A user was deleted.
@@ -103,7 +103,7 @@ impl RevocationKind {
 
     /// Returns whether an event that can be of this kind actually is, given its changes.
     fn applies(self, changes: &Value) -> bool {
-        let authority = |name: &str| changes.get("authority").is_some_and(|given| given == name);
+        let authority = |name: &str| changes.get("authority").is_some_and(|item| item == name);
         match self {
             Self::Administrator => authority("ROLE_ADMIN"),
             Self::Reader => authority("ROLE_READER"),
@@ -165,7 +165,7 @@ const EVENTS: &[(&str, EventEffect)] = &[
     ("cluster.scrub", Harmless),
     ("code.reuse", Revokes(&[RevocationKind::Grant])),
     ("consent.give", Listed),
-    ("consent.remove", Revokes(&[RevocationKind::Approval])),
+    ("consent.remove", Revokes(&[RevocationKind::Consent])),
     ("device_code.approve", Harmless),
     ("device_code.delayed", Harmless),
     ("device_code.deny", Harmless),
@@ -389,7 +389,7 @@ mod tests {
     #[test]
     fn table_lists_exactly_the_domain_events() {
         let mut code = String::new();
-        let records = Regex::new(r"\brecord\(\s*tx\b").unwrap();
+        let records = Regex::new(r"\brecord(_event)?\(\s*tx\b").unwrap();
         for domain_crate in
             ["src", "../enrolment/src", "../identity-sources/src", "../authorization/src", "../events/src"]
         {

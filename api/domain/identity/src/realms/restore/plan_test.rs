@@ -327,7 +327,7 @@ fn a_rejected_role_proposal_or_group_request_is_listed() {
     );
 
     let request = |state: GroupRequestState| GroupRequest {
-        person: ANNA.0.to_vec(),
+        user: ANNA.0.to_vec(),
         group: vec![7; 16],
         state: state.stored(),
         ..GroupRequest::default()

@@ -124,7 +124,7 @@ const CASES: &[RevocationCase] = &[
         |last| {
             last.flow.fixture.transact(|tx| consent::revoke(tx, &vo(), ANNA, &id("web"), &root())).unwrap();
         },
-        RevocationKind::Approval,
+        RevocationKind::Consent,
         |new| new.client_lost_access(),
     ),
     (
@@ -374,7 +374,7 @@ fn revocation_of_an_erased_event_is_found_by_comparing_states() {
             (RevocationKind::UserTokens, 1)
         ]
     );
-    assert_eq!(all.without_author("sync"), Ok(1), "Ben's password; nobody knows who suspended Anna");
+    assert_eq!(all.without_author("sync"), Ok(1), "Ben's password; the author of Anna's suspension is unknown");
     let new = begin_restore(&past, 1);
     assert_eq!(repeat_all(&new, &last, &all), 3);
     assert!(!is_active(&new, ANNA) && is_active(&new, BEN) && !new.is_active(&token));

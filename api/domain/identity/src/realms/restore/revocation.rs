@@ -61,7 +61,7 @@ impl RevocationTarget {
         Some(match kind {
             RevocationKind::AccessToken => Self::Token(object.to_owned()),
             RevocationKind::Grant => Self::Grant(GrantId(BASE64_URL_SAFE_NO_PAD.decode(object).ok()?.try_into().ok()?)),
-            RevocationKind::Approval => {
+            RevocationKind::Consent => {
                 let client = changes.get("client").and_then(Value::as_str)?;
                 Self::Approval(Box::new((user()?, ClientId::parse(client).ok()?)))
             }

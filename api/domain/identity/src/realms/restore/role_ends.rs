@@ -153,7 +153,7 @@ fn hold_if_extended(
 pub(super) fn plan_extended_roles(states: &StateComparison<'_>) -> Result<HoldPlan, AbortError> {
     let (mut holds, mut roles) = (HoldPlan::default(), PagedScan::<RoleGrants>::new());
     while let Some(page) = roles.next_page(states.past)? {
-        for StoredRecord { key, row, .. } in page.into_iter().filter(|given| given.row.ends_ms != 0) {
+        for StoredRecord { key, row, .. } in page.into_iter().filter(|item| item.row.ends_ms != 0) {
             let newest_ms = match key.1 {
                 RoleHolder::User(id) if role::has_permanently(states.last, &key.0, key.2, id)? => Some(0),
                 _ => states.last.get::<RoleGrants>(&key)?.map(|newest| newest.row.ends_ms),
@@ -170,7 +170,7 @@ pub(super) fn plan_extended_roles(states: &StateComparison<'_>) -> Result<HoldPl
 pub(super) fn plan_extended_app_roles(states: &StateComparison<'_>) -> Result<HoldPlan, AbortError> {
     let (mut holds, mut roles) = (HoldPlan::default(), PagedScan::<RoleAssignments>::new());
     while let Some(page) = roles.next_page(states.past)? {
-        for StoredRecord { key, row, .. } in page.into_iter().filter(|given| given.row.ends_ms != 0) {
+        for StoredRecord { key, row, .. } in page.into_iter().filter(|item| item.row.ends_ms != 0) {
             // A role that was deleted and defined again, or granted again for a later period, was not extended.
             let starts_ms = row.starts_ms.max(states.last.now().0);
             let newest = states.last.get::<RoleAssignments>(&key)?;

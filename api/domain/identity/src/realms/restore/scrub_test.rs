@@ -249,7 +249,7 @@ fn copied_records_contain_no_personal_data() {
     let mut filter = ScrubFilter::default();
     let left: Vec<_> =
         dump.iter().filter(|(space, key, _)| *space == Keyspace::State && filter.should_copy(key)).collect();
-    let holds = |bytes: &[u8], wanted: &[u8]| bytes.windows(wanted.len()).any(|window| window == wanted);
+    let holds = |bytes: &[u8], needle: &[u8]| bytes.windows(needle.len()).any(|window| window == needle);
     let rows = |table: TableId| {
         left.iter()
             .filter(|(_, key, _)| {
@@ -258,8 +258,8 @@ fn copied_records_contain_no_personal_data() {
             .count()
     };
     assert_eq!((rows(tables::VOS), rows(tables::VO_SIGNERS)), (1, 0), "a VO goes along, but not what signs for it");
-    for wanted in [SECRET_MARKER.as_bytes(), address.as_ref(), b"argon2"] {
-        let telling = left.iter().find(|(_, key, value)| holds(key, wanted) || holds(value, wanted));
+    for needle in [SECRET_MARKER.as_bytes(), address.as_ref(), b"argon2"] {
+        let telling = left.iter().find(|(_, key, value)| holds(key, needle) || holds(value, needle));
         assert!(telling.is_none(), "{telling:?}");
     }
     assert!(left.iter().any(|(_, _, value)| holds(value, b"physics")));

@@ -38,7 +38,7 @@ fn sign_and_verify(
     };
     Ok(match keys.verifier(view, &realm.key, signer.kid())? {
         Ok(verifier) => {
-            verifier.verify::<Value>(&token, &realm.row.issuer).map(drop).map_err(|fault| fault.to_string())
+            verifier.verify::<Value>(&token, &realm.row.issuer).map(drop).map_err(|error| error.to_string())
         }
         Err(none) => Err(none.to_string()),
     })

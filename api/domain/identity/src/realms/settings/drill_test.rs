@@ -23,7 +23,7 @@ fn finish_drill(fixture: &SettingsFixture, at: u64, failure: &str) {
 #[test]
 fn drill_is_due_after_its_interval_and_sooner_after_a_failure() {
     let fixture = SettingsFixture::with_schedule();
-    assert!(!is_due(&fixture), "nobody asked for drills");
+    assert!(!is_due(&fixture), "drills are not configured");
     fixture.edit(|backup| backup.drill_every_seconds = Some(86_400)).unwrap();
     assert!(is_due(&fixture));
     // Each case gives the time of the drill, its failure, and the delay until the next drill.

@@ -96,7 +96,7 @@ pub(crate) fn list_client_access(
     for consent in list(read, realm, user)? {
         let Some(client) = client::get(read, realm, &consent.key.2)? else { continue };
         let mut records = ClientAccessRecords::new(client);
-        for entry in consent.row.approvals.iter().filter(|one| is_entry_valid(one, &records.client, read.now())) {
+        for entry in consent.row.approvals.iter().filter(|item| is_entry_valid(item, &records.client, read.now())) {
             let until_ms = Some(entry.expires_ms).filter(|at| *at != 0);
             records.consents.push(AccessRecord { scopes: entry.scopes()?, since_ms: entry.given_ms, until_ms });
             records.audiences.extend(entry.audiences.iter().cloned());

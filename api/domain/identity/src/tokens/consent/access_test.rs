@@ -87,7 +87,7 @@ fn revoked_or_expired_access_is_not_listed() {
     assert_eq!(summarise_access(&flow).len(), 1);
     let gone = flow.fixture.transact(|tx| client::delete(tx, &vo(), &id("web"), &root()));
     assert!(gone.is_ok());
-    assert_eq!(summarise_access(&flow), [], "an approval of a client that is gone allows nobody anything");
+    assert_eq!(summarise_access(&flow), [], "consent to a deleted client grants nothing");
 }
 
 #[test]

@@ -20,7 +20,7 @@ pub use access::{ClientAccess, ClientAccessList, MAX_LISTED_CLIENTS};
 pub use record::{Consent, ConsentEntry, Consents, ConsentsByClient, ConsentsOfUser, ExchangeRecord};
 pub use revoke::{AccessNotFoundError, revoke};
 
-pub(crate) use exchange::record as note_exchange;
+pub(crate) use exchange::record as record_exchange;
 pub(crate) use revoke::purge;
 pub(crate) use user_count::count as count_users;
 pub use user_count::{ClientUserCount, MAX_COUNTED_USERS};

@@ -49,7 +49,7 @@ fn preapproval_covers_only_the_clients_scopes() {
     assert_eq!(
         flow.outcome(&format!("{WEB_QUERY}&prompt=consent")),
         "consent",
-        "a client may have people asked all the same"
+        "a client can still request the consent prompt"
     );
     assert_eq!(flow.outcome(&WEB_QUERY.replace("client_id=web", "client_id=other")), "consent");
 }
@@ -75,7 +75,7 @@ fn users_are_prompted_again_once_preapproval_is_revoked() {
     flow.approve(WEB_QUERY, None).unwrap();
     set_preapproved(&flow, "web", false);
     assert_eq!(flow.outcome(WEB_QUERY), "consent");
-    assert_eq!(flow.outcome(&email_query), "grant", "what somebody approved themselves stays");
+    assert_eq!(flow.outcome(&email_query), "grant", "the user's own consent remains");
     assert_eq!(summarise_access(&flow), [("web".to_owned(), "openid email offline_access".to_owned())]);
 }
 

@@ -50,7 +50,7 @@ fn consent_covers_only_its_scopes_client_and_redirect_uri() {
         assert_eq!(flow.outcome(&more), "consent", "{more}");
     }
     flow.sign_in(BEN);
-    assert_eq!(flow.outcome(WEB_QUERY), "consent", "and its own person");
+    assert_eq!(flow.outcome(WEB_QUERY), "consent", "consent applies only to its own user");
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn revoking_consent_takes_effect_immediately() {
     assert_eq!(flow.outcome(WEB_QUERY), "consent");
     assert_eq!(remove("web"), Err(AccessNotFoundError));
     flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
-    assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).is_ok(), "what is approved anew counts");
+    assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).is_ok(), "a new consent is valid");
 }
 
 #[test]

@@ -78,7 +78,7 @@ fn each_client_gets_its_configured_algorithm() {
     let fixture = TokenFixture::with_default_realm(SCOPE);
     let count =
         || serde_json::from_str::<Value>(&fixture.store.with_view(|view| render_jwks(view, &vo())).unwrap()).unwrap();
-    assert_eq!(count()["keys"].as_array().unwrap().len(), 2, "nothing more until somebody asks");
+    assert_eq!(count()["keys"].as_array().unwrap().len(), 2, "no more keys until one is requested");
     for alg in [
         Algorithm::RS256,
         Algorithm::ES256,

@@ -1,7 +1,7 @@
 //! Automatic key rotation. The next key is published before it signs, for longer than services cache a key set. The
 //! previous key stays published until every token that it signed has expired.
 
-use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::generate::GeneratedKey;
@@ -13,7 +13,6 @@ use crate::ids::{Kid, RealmId};
 use crate::realm;
 use crate::{TxResult, reject};
 
-const DAY_MS: u64 = 24 * 3600 * 1000;
 /// How long a key signs, in ms: the six months of the WLCG profile.
 pub const LIFETIME_MS: u64 = 180 * DAY_MS;
 /// How long a key is published before it signs, in ms. FTS fetches a key set once a day, and a realm lets services
@@ -200,7 +199,7 @@ pub enum RevokeKeyError {
     #[error("no such key")]
     NotFound,
     /// The key is active, so another key must replace it first.
-    #[error("this key is active: replace it with `woadctl key rotate --at-once` before you revoke it")]
+    #[error("this key is active: replace it with `woadctl key rotate --immediately` before you revoke it")]
     StillActive,
 }
 

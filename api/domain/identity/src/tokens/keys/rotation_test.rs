@@ -74,7 +74,7 @@ fn emergency_key_signs_immediately_and_the_old_one_can_be_revoked() {
     assert_eq!(fixture.introspect("robot", &before)["active"], false);
     assert!(!published_kids(&fixture).contains(&old.to_string()));
     let left = fixture.store.with_view(|view| get(view, &vo(), &old)).unwrap().unwrap().row;
-    assert!(left.private_key.is_empty(), "nobody can sign with it any more");
+    assert!(left.private_key.is_empty(), "the key can no longer sign");
     assert_eq!(withdrawn(), Err(RevokeKeyError::NotFound));
 }
 

@@ -93,13 +93,13 @@ fn parse_path_scope(scope: &str) -> Option<(&str, ScopePath)> {
 }
 
 /// Returns whether two scopes are equal once their paths are percent-decoded.
-fn is_same_scope(one: &str, other: &str) -> bool {
-    if !one.contains('%') && !other.contains('%') {
-        return one == other;
+fn is_same_scope(left: &str, other: &str) -> bool {
+    if !left.contains('%') && !other.contains('%') {
+        return left == other;
     }
-    match (parse_path_scope(one), parse_path_scope(other)) {
-        (Some(one), Some(other)) => one.0 == other.0 && one.1.decoded() == other.1.decoded(),
-        _ => one == other,
+    match (parse_path_scope(left), parse_path_scope(other)) {
+        (Some(left), Some(other)) => left.0 == other.0 && left.1.decoded() == other.1.decoded(),
+        _ => left == other,
     }
 }
 

@@ -101,10 +101,10 @@ impl NewRealmScope {
     fn validate(&self) -> Result<(), InvalidRealmScopeError> {
         let scope = Scope::parse(&self.value).ok().filter(|_| self.value.len() <= MAX_VALUE_BYTES);
         let scope = scope.ok_or(InvalidRealmScopeError::Value)?;
-        let system = SYSTEM_SCOPES.iter().find(|known| known.value == self.value);
+        let system = SYSTEM_SCOPES.iter().find(|candidate| candidate.value == self.value);
         // This also rejects names that only look privileged, such as `scim:everything`.
         if ScopePrivilege::from_scope(&self.value) != ScopePrivilege::None
-            || (system.is_some_and(|known| known.restricted) && !self.restricted)
+            || (system.is_some_and(|candidate| candidate.restricted) && !self.restricted)
         {
             return Err(InvalidRealmScopeError::Privileged);
         }

@@ -56,7 +56,7 @@ pub fn list_known(read: &impl Read, realm: &RealmId) -> Result<Vec<KnownScope>, 
     {
         let value = if path { format!("{value}:/") } else { value };
         let custom = KnownScope { value, description, restricted, default };
-        match all.iter_mut().find(|known| known.value == custom.value) {
+        match all.iter_mut().find(|candidate| candidate.value == custom.value) {
             Some(known) => *known = custom,
             None => all.push(custom),
         }

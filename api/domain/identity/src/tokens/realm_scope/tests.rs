@@ -27,7 +27,7 @@ fn path_scope_allows_subpaths() {
     let below = |client: &str| fixture.prepare_token(&fixture.login(client).unwrap(), Some("jobs:/a/b"), &[], None);
     assert!(
         matches!(below("early"), Err(IssueTokenError::Scope(_))),
-        "byte by byte until somebody says that it has paths"
+        "compared exactly until the scope is declared to have paths"
     );
     let id = add_scope(&fixture, &NewRealmScope { path: true, ..new_scope("jobs") }).unwrap();
     assert_eq!(below("early").unwrap().scopes.to_string(), "jobs:/a/b");

@@ -197,8 +197,9 @@ fn an_explanation_equals_what_is_issued() {
                 Ok(scopes) => {
                     let held = crate::scope::HeldScopes::new(&held, &[]);
                     assert!(scopes.iter().all(|scope| held.allows(scope)), "{context}");
-                    let verdicts = reported.scopes.iter().filter(|one| matches!(one.verdict, ScopeVerdict::Granted(_)));
-                    let listed: ScopeList = verdicts.map(|one| one.scope.clone()).collect();
+                    let verdicts =
+                        reported.scopes.iter().filter(|scope| matches!(scope.verdict, ScopeVerdict::Granted(_)));
+                    let listed: ScopeList = verdicts.map(|item| item.scope.clone()).collect();
                     assert_eq!(&listed, scopes, "{context}");
                     issued_count += scopes.len();
                     dropped += reported.scopes.len() - scopes.len();
@@ -222,7 +223,7 @@ fn each_scope_has_a_reason() {
     let by_group = deny(UserSelector::Group(gid(2)), "email");
     let reported = fixture.explain("app", 1, "openid profile email compute.read scim:read storage.read:/a");
     assert_eq!(reported.outcome.as_ref().unwrap().to_string(), "openid compute.read storage.read:/a");
-    let because: Vec<_> = reported.scopes.iter().map(|one| (one.scope.as_str(), &one.verdict)).collect();
+    let because: Vec<_> = reported.scopes.iter().map(|scope| (scope.scope.as_str(), &scope.verdict)).collect();
     let by = |level, policy, rule| policy::ScopePolicyDecision { level, policy, rule };
     let default = ScopeVerdict::Granted(ScopeGrantReason::Policy(by(
         policy::ScopePolicyLevel::Default,

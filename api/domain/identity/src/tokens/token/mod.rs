@@ -76,6 +76,6 @@ pub(crate) use revoked_grant::revoke_grant_tokens;
 pub use revoked_grant::{RevokedGrant, RevokedGrants};
 pub use simulation::{ScopePolicySimulation, list_permitted_scopes, list_scopes_in_use};
 pub use size::{LARGE_TOKEN_BYTES, TokenSizeEstimate, estimate_size};
-pub(crate) use user_claims::CLAIMS as PERSON_CLAIMS;
+pub(crate) use user_claims::CLAIMS as USER_CLAIMS;
 pub(crate) use userinfo::build_claims_without_token;
 pub use userinfo::{UserinfoDenial, UserinfoResponse, build_userinfo};

@@ -56,7 +56,7 @@ impl TokenRoles {
         let expiry = |held: &EffectiveAppRole| if held.ends_ms == 0 { u64::MAX } else { held.ends_ms };
         let expiries = self
             .0
-            .chunk_by(|one, other| one.role == other.role)
+            .chunk_by(|left, right| left.role == right.role)
             .filter_map(|assignments| assignments.iter().map(expiry).max());
         let remaining = Timestamp(expiries.min().unwrap_or(u64::MAX)).seconds().saturating_sub(now.seconds());
         u32::try_from(remaining).unwrap_or(u32::MAX).max(1)
@@ -85,7 +85,7 @@ impl TokenRoles {
             // In a token for several applications, one application's `admin` must not be mistaken for another's.
             let name =
                 |id: &str, name: &str| if applications.len() == 1 { name.to_owned() } else { format!("{id}/{name}") };
-            let names = by_application.iter().flat_map(|(id, names)| names.iter().map(|one| name(id, one)));
+            let names = by_application.iter().flat_map(|(id, names)| names.iter().map(|item| name(id, item)));
             out.insert(ROLES.to_owned(), names.collect());
             out.insert(ROLES_OF.to_owned(), by_application.into_keys().collect());
         }
@@ -119,7 +119,7 @@ pub(super) fn current_role_claims(
 fn retain_common(now: &mut Map<String, Value>, issued: &Map<String, Value>) {
     now.retain(|name, value| match (value, issued.get(name)) {
         (Value::Array(now), Some(Value::Array(issued))) => {
-            now.retain(|one| issued.contains(one));
+            now.retain(|item| issued.contains(item));
             !now.is_empty()
         }
         (Value::Object(now), Some(Value::Object(issued))) => {

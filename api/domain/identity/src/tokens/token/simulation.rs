@@ -19,7 +19,7 @@ use crate::user::Users;
 /// When storage fails.
 pub fn list_scopes_in_use(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<Scope>, AbortError> {
     let mut all: BTreeSet<String> =
-        realm_scope::list_known(view, &realm.key)?.into_iter().map(|known| known.value).collect();
+        realm_scope::list_known(view, &realm.key)?.into_iter().map(|candidate| candidate.value).collect();
     for stored in policy::list(view, &realm.key)? {
         all.extend(policy::list_named_scopes(&stored.row)?.iter().map(ToString::to_string));
     }
@@ -102,7 +102,7 @@ impl ScopePolicySimulation {
         };
         let (before, after) = (granted_under(&self.draft.before)?, granted_under(&self.draft.after)?);
         let difference =
-            |some: &[Scope], others: &[Scope]| some.iter().filter(|one| !others.contains(one)).cloned().collect();
+            |some: &[Scope], others: &[Scope]| some.iter().filter(|item| !others.contains(item)).cloned().collect();
         Ok([difference(&after, &before), difference(&before, &after)])
     }
 }

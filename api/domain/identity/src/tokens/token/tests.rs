@@ -240,7 +240,7 @@ fn token_issued_from_a_state_before_reactivation_is_inactive() {
         signer.sign_jwt(claims.to_string().as_bytes()).unwrap()
     };
     assert!(!fixture.is_active(&at(enabled.0 - 1)));
-    assert!(fixture.is_active(&at(enabled.0)), "a state in which it is enabled again issues anew");
+    assert!(fixture.is_active(&at(enabled.0)), "tokens issued after it is enabled again are active");
 }
 
 #[test]

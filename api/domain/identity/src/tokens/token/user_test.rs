@@ -191,7 +191,7 @@ fn account_expiry_invalidates_tokens() {
     assert!(!fixture.is_active(&token));
     assert_eq!(
         issue_error(&fixture, 1, GrantType::RefreshToken),
-        UserBlockedError { user_name: "alice".into(), blocker: AccessBlocker::Ended }.into()
+        UserBlockedError { user_name: "alice".into(), blocker: AccessBlocker::Expired }.into()
     );
 }
 

@@ -51,17 +51,17 @@ named_enum! {
         /// An administrator has suspended the user.
         Suspended "suspended",
         /// The account's end time has passed, and the realm grants the user no grace period.
-        Ended "ended",
+        Expired "ended",
         /// The user's [identity source](crate::identity_source) no longer lists them, or last authenticated them too long ago.
         Unconfirmed "unconfirmed",
         /// The user has a [second factor](crate::factor) and has not presented it.
-        FactorNotShown "factor-not-shown",
+        FactorNotVerified "factor-not-shown",
         /// The user's password was set for them, and they have not replaced it yet.
         TemporaryPassword "temporary-password",
         /// The user has no second factor, and the realm [requires one](crate::factor::is_required).
         FactorMissing "factor-missing",
         /// The realm has an [acceptable use policy](crate::rules), and the user's signature is overdue.
-        RulesUnsigned "rules-unsigned",
+        AupUnsigned "rules-unsigned",
         /// The user's profile lacks a field that the [realm requires](crate::realm::ProfileFields).
         ProfileIncomplete "profile-incomplete",
     }
@@ -73,12 +73,12 @@ impl AccessBlocker {
     #[must_use]
     pub const fn blocks(self, method: AccessMethod) -> bool {
         match self {
-            Self::Suspended | Self::Ended | Self::Unconfirmed => true,
+            Self::Suspended | Self::Expired | Self::Unconfirmed => true,
             // Access obtained by other methods does not depend on that password.
             Self::TemporaryPassword => matches!(method, AccessMethod::Password | AccessMethod::PasswordGrant),
             // Existing access continues at the authentication level it started with, and so does access by certificate
             // without a browser.
-            Self::FactorNotShown | Self::FactorMissing => {
+            Self::FactorNotVerified | Self::FactorMissing => {
                 matches!(
                     method,
                     AccessMethod::Password
@@ -93,7 +93,7 @@ impl AccessBlocker {
                 AccessMethod::Password | AccessMethod::Certificate | AccessMethod::Passkey | AccessMethod::Provider
             ),
             // Existing access continues so that the user can sign, but nothing new is issued.
-            Self::RulesUnsigned => match method {
+            Self::AupUnsigned => match method {
                 AccessMethod::Password
                 | AccessMethod::Certificate
                 | AccessMethod::Passkey
@@ -125,10 +125,10 @@ impl AccessBlocker {
     ) -> Result<bool, AbortError> {
         Ok(match self {
             Self::Suspended => user.row.status != UserStatus::Active.to_stored(),
-            Self::Ended => user::has_expired(&user.row, read.now()) && !expiry::is_in_grace_period(read, user)?,
+            Self::Expired => user::has_expired(&user.row, read.now()) && !expiry::is_in_grace_period(read, user)?,
             Self::Unconfirmed => identity_source::is_unconfirmed(read, user)?,
             Self::TemporaryPassword => password::is_temporary(read, &user.key.0, user.key.1)?,
-            Self::FactorNotShown => !factor::get(read, &user.key.0, user.key.1)?.is_empty(),
+            Self::FactorNotVerified => !factor::get(read, &user.key.0, user.key.1)?.is_empty(),
             Self::FactorMissing => {
                 let is_required = match realm {
                     Some(realm) => factor::is_required(read, realm, user)?,
@@ -139,7 +139,7 @@ impl AccessBlocker {
                 };
                 is_required && factor::get(read, &user.key.0, user.key.1)?.is_empty()
             }
-            Self::RulesUnsigned => {
+            Self::AupUnsigned => {
                 let aup = match realm {
                     Some(realm) => realm.rules,
                     None => realm::get(read, &user.key.0)?.and_then(|realm| realm.row.rules),
@@ -193,7 +193,7 @@ pub fn find_after_proof(
     // An identity provider may have verified a second factor for a user who has none here.
     let by_provider = method == AccessMethod::Provider && proofs.contains(&Amr::UserVerified);
     let is_met = |blocker| match blocker {
-        AccessBlocker::FactorNotShown => Amr::is_multi_factor(proofs),
+        AccessBlocker::FactorNotVerified => Amr::is_multi_factor(proofs),
         AccessBlocker::FactorMissing => by_provider,
         _ => false,
     };
@@ -219,7 +219,7 @@ pub(crate) fn find_for_existing_grant(
     user: &StoredRecord<Users>,
     method: AccessMethod,
 ) -> Result<Option<AccessBlocker>, AbortError> {
-    find_first(read, None, user, |blocker| blocker != AccessBlocker::RulesUnsigned && blocker.blocks(method))
+    find_first(read, None, user, |blocker| blocker != AccessBlocker::AupUnsigned && blocker.blocks(method))
 }
 
 fn find_first(
@@ -256,16 +256,16 @@ impl fmt::Display for UserBlockedError {
         let name = &self.user_name;
         match self.blocker {
             // The same text as in INDIGO IAM.
-            AccessBlocker::Suspended | AccessBlocker::Ended => write!(f, "User {name} is not active."),
+            AccessBlocker::Suspended | AccessBlocker::Expired => write!(f, "User {name} is not active."),
             AccessBlocker::Unconfirmed => write!(f, "User {name} has to sign in again at their identity provider."),
             AccessBlocker::TemporaryPassword => {
                 write!(f, "User {name} has a temporary password: it has to be replaced at the login page first.")
             }
-            AccessBlocker::FactorNotShown | AccessBlocker::FactorMissing => {
+            AccessBlocker::FactorNotVerified | AccessBlocker::FactorMissing => {
                 write!(f, "User {name} needs a second factor: sign in with a browser, or use the device flow.")
             }
             // The same text as in INDIGO IAM. Clients match on it.
-            AccessBlocker::RulesUnsigned => {
+            AccessBlocker::AupUnsigned => {
                 write!(f, "User {name} needs to sign AUP for this organization in order to proceed.")
             }
             AccessBlocker::ProfileIncomplete => {

@@ -99,7 +99,7 @@ impl Fixture {
         };
         match blocker {
             AccessBlocker::Suspended => update_user(&|row| row.status = UserStatus::Suspended.to_stored()),
-            AccessBlocker::Ended => update_user(&|row| row.end_time_ms = 1),
+            AccessBlocker::Expired => update_user(&|row| row.end_time_ms = 1),
             AccessBlocker::Unconfirmed => update_user(&|row| {
                 row.managed =
                     Some(Box::new(user::SourceLink { manager: "gone".into(), ..user::SourceLink::default() }));
@@ -110,9 +110,9 @@ impl Fixture {
                     .unwrap()
                     .unwrap();
             }),
-            AccessBlocker::FactorNotShown => drop(enrol_app(self.world(), ANNA, Some(&self.flow().session.get()))),
+            AccessBlocker::FactorNotVerified => drop(enrol_app(self.world(), ANNA, Some(&self.flow().session.get()))),
             AccessBlocker::FactorMissing => require_mfa(self.world(), "everybody", "").unwrap(),
-            AccessBlocker::RulesUnsigned => {
+            AccessBlocker::AupUnsigned => {
                 let url = Some("https://vo.example.org/rules".to_owned());
                 let patch = AupPatch { url, renewal: SignatureRenewal::Immediately, ..AupPatch::default() };
                 self.world().transact(|tx| aup::set(tx, &vo(), &patch, &root())).unwrap();

@@ -208,7 +208,7 @@ to_export_json! {
         changed_ms, ends_ms, proved, reason,
         - invitation account status link message member decided_by
     }
-    GroupRequest { group, notes, reason, created_ms, changed_ms, reminded_ms, kept_until_ms, - person state }
+    GroupRequest { group, notes, reason, created_ms, changed_ms, reminded_ms, kept_until_ms, - user state }
     OutboxMessage {
         to, about, created_ms, next_ms, ends_ms, valid_until_ms, attempts, answer, since_ms, kept_until_ms, topic,
         - kind state node process put_off priority

@@ -33,30 +33,30 @@ type ExportFn = fn(&View<'_>, &StoredRecord<Users>) -> Result<Value, AbortError>
 pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
     (tables::USERS, "person", export_user),
     (tables::PASSWORDS, "password", |view, user| {
-        Ok(view.get::<Passwords>(&user.key)?.map_or(Value::Null, |one| one.row.to_export_json()))
+        Ok(view.get::<Passwords>(&user.key)?.map_or(Value::Null, |item| item.row.to_export_json()))
     }),
     (tables::SECOND_FACTORS, "second_factors", |view, user| {
         Ok(factor::get(view, &user.key.0, user.key.1)?.to_export_json())
     }),
     (tables::MEMBERSHIPS, "groups", |view, user| {
-        export_set::<GroupsOfUser>(view, &user.key, |one| {
-            Ok(group_fields(view, &one.key.0, one.key.2)?.merge_with(&one.row))
+        export_set::<GroupsOfUser>(view, &user.key, |item| {
+            Ok(group_fields(view, &item.key.0, item.key.2)?.merge_with(&item.row))
         })
     }),
     (tables::GROUP_MANAGERS, "managed_groups", |view, user| {
-        export_set::<GroupsManagedBy>(view, &user.key, |one| {
-            Ok(group_fields(view, &one.key.0, one.key.1)?.merge_with(&one.row))
+        export_set::<GroupsManagedBy>(view, &user.key, |item| {
+            Ok(group_fields(view, &item.key.0, item.key.1)?.merge_with(&item.row))
         })
     }),
     (tables::GRANTED_ROLES, "roles", |view, user| {
         let holder = RoleHolder::User(user.key.1);
-        export_set::<RolesOfHolder>(view, &(user.key.0.clone(), holder), |one| {
-            Ok(KeyFields(vec![("role", json!(one.key.2.to_string()))]).merge_with(&one.row))
+        export_set::<RolesOfHolder>(view, &(user.key.0.clone(), holder), |item| {
+            Ok(KeyFields(vec![("role", json!(item.key.2.to_string()))]).merge_with(&item.row))
         })
     }),
     (tables::ROLE_ASSIGNMENTS, "roles_in_applications", |view, user| {
-        export_set::<AssignmentsOfHolder>(view, &(user.key.0.clone(), RoleHolder::User(user.key.1)), |one| {
-            Ok(KeyFields(vec![("role", json!(one.key.2.to_string()))]).merge_with(&one.row))
+        export_set::<AssignmentsOfHolder>(view, &(user.key.0.clone(), RoleHolder::User(user.key.1)), |item| {
+            Ok(KeyFields(vec![("role", json!(item.key.2.to_string()))]).merge_with(&item.row))
         })
     }),
     (tables::LAST_LOGINS, "last_sign_in", |view, user| {
@@ -67,19 +67,19 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         Ok(used.map_or(Value::Null, |used| object([("at_ms", json!(used.row.at_ms))])))
     }),
     (tables::SESSIONS, "sessions", |view, user| {
-        export_set::<SessionsOfUser>(view, &user.key, |one| Ok(one.row.to_export_json()))
+        export_set::<SessionsOfUser>(view, &user.key, |item| Ok(item.row.to_export_json()))
     }),
     (tables::CONSENTS, "approvals", |view, user| {
-        export_set::<ConsentsOfUser>(view, &user.key, |one| {
-            Ok(KeyFields(vec![("client_id", json!(one.key.2.as_str()))]).merge_with(&one.row))
+        export_set::<ConsentsOfUser>(view, &user.key, |item| {
+            Ok(KeyFields(vec![("client_id", json!(item.key.2.as_str()))]).merge_with(&item.row))
         })
     }),
     (tables::REFRESH_FAMILIES, "refresh_tokens", |view, user| {
-        export_set::<FamiliesOfUser>(view, &user.key, |one| Ok(one.row.to_export_json()))
+        export_set::<FamiliesOfUser>(view, &user.key, |item| Ok(item.row.to_export_json()))
     }),
     (tables::CLIENT_OWNERS, "clients", |view, user| {
-        export_set::<ClientsOfOwner>(view, &user.key, |one| {
-            Ok(KeyFields(vec![("client_id", json!(one.key.1.as_str()))]).merge_with(&one.row))
+        export_set::<ClientsOfOwner>(view, &user.key, |item| {
+            Ok(KeyFields(vec![("client_id", json!(item.key.1.as_str()))]).merge_with(&item.row))
         })
     }),
     (tables::SCOPE_POLICIES, "scope_policies", |view, user| {
@@ -88,8 +88,8 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         Ok(found.iter().map(|policy| policy.row.to_export_json()).collect())
     }),
     (tables::HELD_END_DATES, "held_end_dates", |view, user| {
-        export_set::<HeldDatesOfUser>(view, &user.key, |one| {
-            Ok(group_fields(view, &one.key.0, one.key.2)?.merge_with(&one.row))
+        export_set::<HeldDatesOfUser>(view, &user.key, |item| {
+            Ok(group_fields(view, &item.key.0, item.key.2)?.merge_with(&item.row))
         })
     }),
     (tables::SCHEDULED_EVENTS, "scheduled_events", |view, user| {
@@ -97,7 +97,7 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
             view.scan::<ScheduledEvents>(&(user.key.0.clone(), RoleHolder::User(user.key.1)), None, usize::MAX)?;
         Ok(all
             .iter()
-            .map(|one| KeyFields(vec![("event", json!(one.key.2.to_string()))]).merge_with(&one.row))
+            .map(|item| KeyFields(vec![("event", json!(item.key.2.to_string()))]).merge_with(&item.row))
             .collect())
     }),
     (tables::EXPIRIES, "end", |view, user| {
@@ -111,14 +111,15 @@ pub(super) const EXPORTERS: &[(TableId, &str, ExportFn)] = &[
         Ok(object(fields.into_iter().chain(timestamps.map(|(name, at)| (name, json!(at))))))
     }),
     (tables::REGISTRATION_REQUESTS, "applications_for_the_account", |view, user| {
-        export_set::<RequestsOfAccount>(view, &user.key, |one| {
-            Ok(KeyFields(vec![("status", json!(one.row.status().ok().map(RequestStatus::name)))]).merge_with(&one.row))
+        export_set::<RequestsOfAccount>(view, &user.key, |item| {
+            Ok(KeyFields(vec![("status", json!(item.row.status().ok().map(RequestStatus::name)))])
+                .merge_with(&item.row))
         })
     }),
     (tables::GROUP_REQUESTS, "group_requests", |view, user| {
-        export_set::<GroupRequestsOfUser>(view, &user.key, |one| {
-            Ok(KeyFields(vec![("status", json!(one.row.state().ok().map(GroupRequestState::name)))])
-                .merge_with(&one.row))
+        export_set::<GroupRequestsOfUser>(view, &user.key, |item| {
+            Ok(KeyFields(vec![("status", json!(item.row.state().ok().map(GroupRequestState::name)))])
+                .merge_with(&item.row))
         })
     }),
     (tables::OUTBOX, "messages", export_messages),
@@ -171,7 +172,7 @@ fn export_messages(view: &View<'_>, user: &StoredRecord<Users>) -> Result<Value,
     for email in &user.row.emails {
         // A user who enters another's address must not learn what was sent to it.
         let is_trusted = email.verified || email.provenance != Provenance::SelfService.to_stored();
-        if is_trusted && user::find_by_email(view, &user.key.0, &email.value)?.iter().all(|one| one.key == user.key) {
+        if is_trusted && user::find_by_email(view, &user.key.0, &email.value)?.iter().all(|item| item.key == user.key) {
             own.push(&email.value);
         }
     }

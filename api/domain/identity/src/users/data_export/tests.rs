@@ -48,7 +48,7 @@ fn every_table_with_user_data_is_exported() {
     let held =
         PERSONAL_DATA.iter().filter(|(_, what)| matches!(what, PersonalData::Purged(..) | PersonalData::UserRecord));
     let missing: Vec<_> = held.filter(|(table, _)| !known.contains(table)).map(|(table, _)| *table).collect();
-    assert_eq!(missing, [], "own_data/record.rs has to say how these records are shown to the person");
+    assert_eq!(missing, [], "the data export must define how these records are shown to the user");
 }
 
 #[test]
@@ -64,20 +64,23 @@ fn export_has_all_records_and_audit_events_but_no_secrets_or_other_users() {
     let attempt = begin_attempt(&fixture, "mira", HOME_IP, None).unwrap();
     let session = complete_to_session(&fixture, &attempt, true, None).unwrap().session;
     let mira = Caller::session(&session, HOME_IP.parse().ok(), "r1");
-    let own = fixture.store.with_view(|view| export_records(view, &vo(), MIRA, &mira)).unwrap().unwrap();
-    let sections: BTreeSet<&str> = own.as_object().unwrap().keys().map(String::as_str).collect();
+    let records = fixture.store.with_view(|view| export_records(view, &vo(), MIRA, &mira)).unwrap().unwrap();
+    let sections: BTreeSet<&str> = records.as_object().unwrap().keys().map(String::as_str).collect();
     let expected: BTreeSet<&str> =
         EXPORTERS.iter().map(|(_, name, _)| *name).filter(|name| *name != "messages").collect();
     assert_eq!(sections, expected);
-    assert_eq!(own["person"]["user_name"], "mira");
-    assert_eq!(own["sessions"].as_array().unwrap().len(), 2, "{own:#}");
-    assert!(!own.to_string().contains("bert") && !own.to_string().contains("argon2"), "{own:#}");
+    assert_eq!(records["person"]["user_name"], "mira");
+    assert_eq!(records["sessions"].as_array().unwrap().len(), 2, "{records:#}");
+    assert!(!records.to_string().contains("bert") && !records.to_string().contains("argon2"), "{records:#}");
 
-    let told = fixture.store.with_view(|view| export_audit_events(view, &vo(), MIRA, None, &mira)).unwrap();
-    assert_eq!(told.events[0]["what"], "session.start");
-    assert_eq!((&told.events[0]["by"], &told.events[0]["address"]), (&"yourself".into(), &HOME_IP.into()));
-    assert!(told.events.iter().any(|event| event["what"] == "user.create" && event["by"] == "operator"));
-    assert_eq!(told.next, None);
+    let audit_events = fixture.store.with_view(|view| export_audit_events(view, &vo(), MIRA, None, &mira)).unwrap();
+    assert_eq!(audit_events.events[0]["what"], "session.start");
+    assert_eq!(
+        (&audit_events.events[0]["by"], &audit_events.events[0]["address"]),
+        (&"yourself".into(), &HOME_IP.into())
+    );
+    assert!(audit_events.events.iter().any(|event| event["what"] == "user.create" && event["by"] == "operator"));
+    assert_eq!(audit_events.next, None);
     assert!(
         fixture.store.with_view(|view| export_records(view, &vo(), BERT, &mira)).is_err(),
         "others' data is others'"
@@ -96,14 +99,14 @@ fn entering_another_users_address_does_not_reveal_its_emails() {
             NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
         fixture.transact(|tx| outbox::enqueue(tx, Some(&vo()), &new, [random; 10])).unwrap();
     }
-    let told = || {
-        let own = fixture.store.with_view(|view| export_records(view, &vo(), MIRA, &root())).unwrap().unwrap();
-        own["messages"].as_array().map_or(0, Vec::len)
+    let audit_events = || {
+        let records = fixture.store.with_view(|view| export_records(view, &vo(), MIRA, &root())).unwrap().unwrap();
+        records["messages"].as_array().map_or(0, Vec::len)
     };
-    assert_eq!(told(), 1);
+    assert_eq!(audit_events(), 1);
     let anothers = Email { value: "carl@example.org".into(), ..Email::default() };
     let patch = UserPatch { emails: Some(vec![anothers]), ..UserPatch::default() };
     let realm = fixture.realm();
     fixture.transact(|tx| user::update(tx, &realm, MIRA, &patch, None, Provenance::SelfService, &root())).unwrap();
-    assert_eq!(told(), 0);
+    assert_eq!(audit_events(), 0);
 }

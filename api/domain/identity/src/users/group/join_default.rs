@@ -63,7 +63,7 @@ mod tests {
         fixture.transact(|tx| user::create(tx, &realm, &new, None, &root())).unwrap();
         let joined = fixture.store.with_view(|view| effective_groups(view, &vo(), id)).unwrap();
         assert_eq!(joined.iter().map(|group| group.full_name.as_str()).collect::<Vec<_>>(), ["vo", "vo/users"]);
-        let made = fixture.events().into_iter().find(|event| event["what"] == "user.create").unwrap();
-        assert_eq!(made["changes"]["missing_groups"], serde_json::json!(["gone"]));
+        let created = fixture.events().into_iter().find(|event| event["what"] == "user.create").unwrap();
+        assert_eq!(created["changes"]["missing_groups"], serde_json::json!(["gone"]));
     }
 }

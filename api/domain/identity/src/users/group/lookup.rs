@@ -211,7 +211,7 @@ pub fn effective_groups(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
             out.push(EffectiveGroup { id: *id, full_name, optional: group.is_optional(), labels, ends_ms });
         }
     }
-    out.sort_by(|one, other| one.full_name.cmp(&other.full_name));
+    out.sort_by(|left, right| left.full_name.cmp(&right.full_name));
     Ok(out)
 }
 

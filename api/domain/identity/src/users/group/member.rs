@@ -277,7 +277,7 @@ pub(super) fn plan_join(
     }
     if !changes.is_empty() {
         // Clamp memberships in descendant groups to the period of this one.
-        for (id, row) in memberships.iter().filter(|(id, _)| ancestry.iter().all(|one| one.key.1 != **id)) {
+        for (id, row) in memberships.iter().filter(|(id, _)| ancestry.iter().all(|item| item.key.1 != **id)) {
             let clamped = MembershipPeriod::from_membership(row).intersect(allowed);
             if clamped != MembershipPeriod::from_membership(row) && is_descendant(*id)? {
                 changes
@@ -389,13 +389,13 @@ pub fn remove_member(
     caller: &Caller,
 ) -> TxResult<(), MembershipError> {
     let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(group))?;
-    let Some(person) = user::get(tx, realm, user)? else { return reject(MembershipError::UserNotFound) };
+    let Some(user_id) = user::get(tx, realm, user)? else { return reject(MembershipError::UserNotFound) };
     if super::get(tx, realm, group)?.is_none() {
         return reject(MembershipError::GroupNotFound);
     }
-    if user::managed::is_managed_by_other(&person.row, caller) {
+    if user::managed::is_managed_by_other(&user_id.row, caller) {
         let membership = tx.get::<Memberships>(&(realm.clone(), user, group))?;
-        if membership.is_some_and(|one| one.row.provenance == Provenance::IdentitySource.to_stored()) {
+        if membership.is_some_and(|item| item.row.provenance == Provenance::IdentitySource.to_stored()) {
             return reject(MembershipError::ManagedBySource);
         }
     }

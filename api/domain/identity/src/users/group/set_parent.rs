@@ -291,7 +291,7 @@ mod tests {
         join_group(&fixture, user, 2, MembershipPeriod { starts_ms: 0, ends_ms: START.0 + 5_000 });
         move_group(&fixture, 2, Some(1)).unwrap();
         let theirs = fixture.store.with_view(|view| list_memberships(view, &vo(), user)).unwrap();
-        let ends: Vec<(GroupId, u64)> = theirs.iter().map(|one| (one.key.2, one.row.ends_ms)).collect();
+        let ends: Vec<(GroupId, u64)> = theirs.iter().map(|item| (item.key.2, item.row.ends_ms)).collect();
         assert_eq!(ends, [(GroupId([1; 16]), START.0 + 5_000), (GroupId([2; 16]), START.0 + 5_000)]);
     }
 
@@ -351,7 +351,7 @@ mod tests {
             }
             assert_eq!(move_group(&fixture, 100, Some(1)), outcome, "{groups}");
             let theirs = fixture.store.with_view(|view| list_memberships(view, &vo(), UserId([2; 16]))).unwrap();
-            let cut = theirs.iter().filter(|one| one.row.ends_ms == ends.ends_ms).count();
+            let cut = theirs.iter().filter(|item| item.row.ends_ms == ends.ends_ms).count();
             assert_eq!(cut, if outcome.is_ok() { usize::from(groups) + 2 } else { 1 });
         }
     }

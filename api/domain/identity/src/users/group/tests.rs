@@ -187,8 +187,8 @@ fn invalid_fields_are_rejected() {
         }
     }
     let new = NewGroup { id: gid(9), name: "x".into(), labels: vec![label], ..NewGroup::default() };
-    let made = world.transact(|tx| create(tx, &vo(), &new, &root()));
-    assert!(matches!(made, Err(CreateGroupError::Invalid(_))));
+    let created = world.transact(|tx| create(tx, &vo(), &new, &root()));
+    assert!(matches!(created, Err(CreateGroupError::Invalid(_))));
 }
 
 #[test]

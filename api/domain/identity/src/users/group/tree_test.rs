@@ -143,7 +143,7 @@ fn check(fixture: &TestRealm, model: &Model) {
     for user in 1..=USERS {
         let now = current_groups(fixture, user);
         for group in &now {
-            assert!(model.parents.contains_key(group), "nobody is in a group that is gone");
+            assert!(model.parents.contains_key(group), "a deleted group has no members");
             assert!(
                 model.ancestors(*group).iter().all(|ancestor| now.contains(ancestor)),
                 "member below, member above"
@@ -154,7 +154,7 @@ fn check(fixture: &TestRealm, model: &Model) {
         assert!(effective.is_sorted());
         for group in model.parents.keys() {
             let expected = std::iter::once(*group).chain(model.ancestors(*group));
-            let expected = expected.into_iter().any(|one| model.managers.contains(&(user, one)));
+            let expected = expected.into_iter().any(|item| model.managers.contains(&(user, item)));
             let manages = fixture.store.with_view(|view| is_manager(view, &vo(), uid(user), gid(*group))).unwrap();
             assert_eq!(manages, expected, "a manager has to do with the group and those below alone");
         }

@@ -62,7 +62,7 @@ fn record_encoding_is_stable() {
         categories: vec!["c".into()],
         valid_until: Some(10),
     };
-    let there = crate::session::SamlIdpSession {
+    let idp_session = crate::session::SamlIdpSession {
         source: "m".into(),
         institute: "e".into(),
         name: "n".into(),
@@ -71,7 +71,7 @@ fn record_encoding_is_stable() {
         sp_name_qualifier: "s".into(),
         session_index: "i".into(),
     };
-    let session = crate::session::Session { institute: Some(Box::new(there)), ..Default::default() };
+    let session = crate::session::Session { institute: Some(Box::new(idp_session)), ..Default::default() };
     let all = [
         source.encode_to_vec(),
         key.encode_to_vec(),

@@ -77,8 +77,8 @@ pub fn effective_grants(read: &impl Read, realm: &RealmId, user: UserId) -> Resu
         return Ok(held);
     }
     let (now, all) = (read.now(), group::list_memberships(read, realm, user)?);
-    let started = all.iter().filter(|one| one.row.starts_ms <= now.0);
-    let ends: BTreeMap<GroupId, u64> = started.map(|one| (one.key.2, one.row.ends_ms)).collect();
+    let started = all.iter().filter(|item| item.row.starts_ms <= now.0);
+    let ends: BTreeMap<GroupId, u64> = started.map(|item| (item.key.2, item.row.ends_ms)).collect();
     for (group, role) in group_grants {
         let Some(ends_ms) = ends.get(&group) else { continue };
         // A membership is in effect only while the user is also in all ancestor groups.
@@ -102,7 +102,7 @@ pub(crate) fn current_and_future_grants(
     let group_grants = list_group_grants(read, realm)?;
     if !group_grants.is_empty() {
         let user_groups: BTreeSet<GroupId> =
-            group::list_memberships(read, realm, user)?.into_iter().map(|one| one.key.2).collect();
+            group::list_memberships(read, realm, user)?.into_iter().map(|item| item.key.2).collect();
         roles.extend(
             group_grants.into_iter().filter(|(group, _)| user_groups.contains(group)).map(|(_, held)| held.role),
         );

@@ -251,12 +251,12 @@ pub(crate) fn has_permanently(
     read: &impl Read,
     realm: &RealmId,
     role: Role,
-    person: UserId,
+    user_id: UserId,
 ) -> Result<bool, AbortError> {
     Ok(match role.legacy_storage() {
-        Some(LegacyStorage::UserRecord(_)) => user::get(read, realm, person)?
+        Some(LegacyStorage::UserRecord(_)) => user::get(read, realm, user_id)?
             .is_some_and(|user| effective::in_user_record(&user.row).any(|held| held == role)),
-        Some(LegacyStorage::GroupManagers(group)) => group::list_managed_by(read, realm, person)?.contains(&group),
+        Some(LegacyStorage::GroupManagers(group)) => group::list_managed_by(read, realm, user_id)?.contains(&group),
         None => false,
     })
 }

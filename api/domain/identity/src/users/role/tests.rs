@@ -82,7 +82,7 @@ fn roles_can_expire_and_be_held_through_groups() {
     assert_eq!(roles_of(&scene, BEN), []);
 }
 
-/// INDIGO IAM's authorities, `woadctl user withdraw` and `manager remove` also revoke a temporary role.
+/// INDIGO IAM's authorities, `woadctl user revoke` and `manager remove` also revoke a temporary role.
 #[test]
 fn revoking_a_permanent_role_also_revokes_a_temporary_one() {
     let scene = fixture();

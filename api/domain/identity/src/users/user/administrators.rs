@@ -23,6 +23,6 @@ pub(crate) fn is_last(read: &impl Read, realm: &RealmId, user: &StoredRecord<Use
 /// When storage fails.
 pub fn list_active(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     let mut all = read.all::<RealmAdministrators>(realm)?;
-    all.retain(|one| is_active(&one.row, read.now()));
+    all.retain(|item| is_active(&item.row, read.now()));
     Ok(all)
 }

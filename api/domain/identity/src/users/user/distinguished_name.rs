@@ -1,4 +1,7 @@
 //! Distinguished names of X.509 subjects and issuers, in the form of RFC 2253.
+//!
+//! [`X500Name`] cannot replace this parser, because it accepts escapes and characters that are rejected here, and
+//! decodes `#` values that the stored form keeps as written.
 
 use data_encoding::HEXLOWER;
 use woad_attribute_certificates::X500Name;

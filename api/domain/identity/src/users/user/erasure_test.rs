@@ -70,7 +70,7 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
     let _ = tx
         .put::<HeldEndDates>((realm(), user_id, GROUP), HeldEndDate { end_ms: 1, held_ms: 1, ..Default::default() })
         .unwrap();
-    let request = GroupRequest { person: user.clone(), group: GROUP.0.to_vec(), state: 1, ..GroupRequest::default() };
+    let request = GroupRequest { user: user.clone(), group: GROUP.0.to_vec(), state: 1, ..GroupRequest::default() };
     let _ = tx.put::<GroupRequests>((realm(), RequestId([5; 16])), request).unwrap();
     let registration = RegistrationRequest { account: user.clone(), ..RegistrationRequest::default() };
     let _ = tx.put::<RegistrationRequests>((realm(), RequestId([6; 16])), registration).unwrap();
@@ -116,16 +116,16 @@ fn deletion_leaves_only_what_the_tables_declare() {
     create_user(&fixture, &new_user(0xa1, "s3cret-anna", &["s3cret-anna@example.org"])).unwrap();
     create_user(&fixture, &new_user(0xb2, "ben", &[])).unwrap();
     fixture.commit(|tx| put_all_user_records(tx, anna, ben));
-    let user_id = |wanted: fn(&PersonalData) -> bool| -> BTreeSet<TableId> {
-        PERSONAL_DATA.iter().filter(|(_, what)| wanted(what)).map(|(table, _)| *table).collect()
+    let user_id = |predicate: fn(&PersonalData) -> bool| -> BTreeSet<TableId> {
+        PERSONAL_DATA.iter().filter(|(_, what)| predicate(what)).map(|(table, _)| *table).collect()
     };
-    let removed = user_id(|what| matches!(what, PersonalData::Purged(..) | PersonalData::UserRecord));
+    let removed = user_id(|name| matches!(name, PersonalData::Purged(..) | PersonalData::UserRecord));
     let missing: Vec<_> = removed.difference(&tables_referring_to(&fixture, anna)).copied().collect();
     assert_eq!(missing, [], "this test has to put a record into each table from which a deletion removes some");
 
     fixture.transact(|tx| delete(tx, &vo(), anna, &root())).unwrap();
     while fixture.store.run(|tx| purge_step(tx, &vo(), anna)).unwrap() == PurgeProgress::More {}
-    let stays = user_id(|what| matches!(what, PersonalData::Retained));
+    let stays = user_id(|name| matches!(name, PersonalData::Retained));
     let left: Vec<_> = tables_referring_to(&fixture, anna).difference(&stays).copied().collect();
     assert_eq!(left, []);
     assert!(!fixture.state_contains(b"s3cret-anna"), "the audit chain has no names either");

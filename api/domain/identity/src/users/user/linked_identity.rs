@@ -153,7 +153,7 @@ pub fn add_certificate(
     }
     let mut row = stored.row.clone();
     let now = tx.now().0;
-    let existing = row.certificates.iter_mut().find(|one| new.identity.matches(one));
+    let existing = row.certificates.iter_mut().find(|certificate| new.identity.matches(certificate));
     let primary =
         new.primary || existing.as_ref().map_or(stored.row.certificates.is_empty(), |existing| existing.primary);
     if let Some(existing) = existing {
@@ -176,7 +176,7 @@ pub fn add_certificate(
         });
     }
     if primary {
-        for other in row.certificates.iter_mut().filter(|one| !new.identity.matches(one)) {
+        for other in row.certificates.iter_mut().filter(|certificate| !new.identity.matches(certificate)) {
             other.primary = false;
         }
     }
@@ -209,7 +209,7 @@ pub fn add_ssh_key(
     let mut row = stored.row.clone();
     let now = tx.now().0;
     let fingerprint = new.key.fingerprint();
-    let existing = row.ssh_keys.iter_mut().find(|one| one.fingerprint == fingerprint);
+    let existing = row.ssh_keys.iter_mut().find(|key| key.fingerprint == fingerprint);
     let primary = new.primary || existing.as_ref().map_or(stored.row.ssh_keys.is_empty(), |existing| existing.primary);
     if let Some(existing) = existing {
         existing.label.clone_from(&new.label);
@@ -227,7 +227,7 @@ pub fn add_ssh_key(
         });
     }
     if primary {
-        for other in row.ssh_keys.iter_mut().filter(|one| one.fingerprint != fingerprint) {
+        for other in row.ssh_keys.iter_mut().filter(|key| key.fingerprint != fingerprint) {
             other.primary = false;
         }
     }
@@ -266,11 +266,11 @@ pub fn link_identity(
         }
     }
     let mut row = stored.row.clone();
-    if !row.linked.iter().any(|one| one.identity_key() == new.identity_key()) {
+    if !row.linked.iter().any(|item| item.identity_key() == new.identity_key()) {
         let created_ms = tx.now().0;
         row.linked.push(LinkedIdentity { created_ms, provenance: provenance.to_stored(), ..new.clone() });
     }
-    let count = row.linked.iter().filter(|one| one.kind == new.kind).count();
+    let count = row.linked.iter().filter(|item| item.kind == new.kind).count();
     commit_link(tx, stored, row, count, kind, &allowed)
 }
 
@@ -320,8 +320,8 @@ pub fn remove_certificate(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
     unlink_with(tx, realm, id, IdentityKind::Certificate, caller, |row| {
-        row.certificates.retain(|one| !identity.matches(one));
-        if !row.certificates.iter().any(|one| one.primary)
+        row.certificates.retain(|certificate| !identity.matches(certificate));
+        if !row.certificates.iter().any(|certificate| certificate.primary)
             && let Some(first) = row.certificates.first_mut()
         {
             first.primary = true;
@@ -341,8 +341,8 @@ pub fn remove_ssh_key(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
     unlink_with(tx, realm, id, IdentityKind::SshKey, caller, |row| {
-        row.ssh_keys.retain(|one| one.fingerprint != fingerprint);
-        if !row.ssh_keys.iter().any(|one| one.primary)
+        row.ssh_keys.retain(|key| key.fingerprint != fingerprint);
+        if !row.ssh_keys.iter().any(|key| key.primary)
             && let Some(first) = row.ssh_keys.first_mut()
         {
             first.primary = true;
@@ -363,7 +363,7 @@ pub fn unlink_identity(
 ) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
     let kind = IdentityKind::from_linked_kind(identity.kind).unwrap_or(IdentityKind::OpenIdConnect);
     unlink_with(tx, realm, id, kind, caller, |row| {
-        row.linked.retain(|one| one.identity_key() != identity.identity_key())
+        row.linked.retain(|item| item.identity_key() != identity.identity_key())
     })
 }
 

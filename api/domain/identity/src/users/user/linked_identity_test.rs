@@ -23,7 +23,10 @@ fn add(fixture: &TestRealm, n: u8, new: &NewCertificate) -> Result<Vec<(String, 
 }
 
 fn certificate_entries(row: &User) -> Vec<(String, String, bool)> {
-    row.certificates.iter().map(|one| (one.subject.clone(), one.label.clone(), one.primary)).collect()
+    row.certificates
+        .iter()
+        .map(|certificate| (certificate.subject.clone(), certificate.label.clone(), certificate.primary))
+        .collect()
 }
 
 fn link_key(fixture: &TestRealm, n: u8, key: &str, primary: bool) -> Result<User, LinkIdentityError> {
@@ -191,12 +194,16 @@ fn links_follow_a_renamed_ca() {
     let [from, to] = ["/CN=Grid CA 1", "cn=Grid CA 2"].map(|name| DistinguishedName::parse_lenient(name).unwrap());
     let move_of = |n| world.transact(|tx| move_issuer(tx, &vo(), uid(n), &from, &to, &root()));
     let moved = move_of(1).unwrap().row;
-    let issuers: Vec<_> = moved.certificates.iter().map(|one| (one.subject.as_str(), one.issuer.as_str())).collect();
+    let issuers: Vec<_> = moved
+        .certificates
+        .iter()
+        .map(|certificate| (certificate.subject.as_str(), certificate.issuer.as_str()))
+        .collect();
     assert_eq!(issuers, [("CN=a", "CN=Grid CA 2"), ("CN=b", "CN=Grid CA 2")]);
     assert_eq!(moved.certificates.iter().filter(|one| one.primary).count(), 1);
     let before = world.revision();
     move_of(2).unwrap();
-    assert_eq!(world.revision(), before, "nobody else's change");
+    assert_eq!(world.revision(), before, "no other change was made");
     add(&world, 2, &by("CN=a", "CN=Grid CA 1")).unwrap();
     assert_eq!(move_of(2), Err(LinkIdentityError::Taken(IdentityKind::Certificate)));
 }

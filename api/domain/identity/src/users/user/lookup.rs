@@ -110,9 +110,11 @@ pub fn find_by_subject(
         for user in found.into_iter().filter(is_not_deleted) {
             let certificates = user.row.certificates.iter();
             let identities =
-                certificates.filter_map(|one| CertificateIdentity::from_names(&one.subject, &one.issuer).ok());
+                certificates.filter_map(|item| CertificateIdentity::from_names(&item.subject, &item.issuer).ok());
             out.extend(
-                identities.filter(|one| one.subject.normalised() == subject.normalised()).map(|one| (user.key.1, one)),
+                identities
+                    .filter(|item| item.subject.normalised() == subject.normalised())
+                    .map(|item| (user.key.1, item)),
             );
         }
     }

@@ -31,8 +31,13 @@ pub(super) fn check_source_fields(
     {
         return Err(ManagedBySourceError(field));
     }
-    let mut from_source = old.attributes.iter().filter(|one| one.provenance == Provenance::IdentitySource.to_stored());
-    if from_source.all(|one| new.attributes.contains(one)) { Ok(()) } else { Err(ManagedBySourceError("an attribute")) }
+    let mut from_source =
+        old.attributes.iter().filter(|attribute| attribute.provenance == Provenance::IdentitySource.to_stored());
+    if from_source.all(|item| new.attributes.contains(item)) {
+        Ok(())
+    } else {
+        Err(ManagedBySourceError("an attribute"))
+    }
 }
 
 impl User {

@@ -21,7 +21,7 @@ fn is_issued_by(issuer: &DistinguishedName, certificate: &Certificate) -> bool {
 /// Counts a user's certificates from this issuer.
 #[must_use]
 pub fn count_certificates_by_issuer(issuer: &DistinguishedName, row: &User) -> usize {
-    row.certificates.iter().filter(|one| is_issued_by(issuer, one)).count()
+    row.certificates.iter().filter(|certificate| is_issued_by(issuer, certificate)).count()
 }
 
 /// Replaces the issuer in a user's certificates from one issuer. Their PEM text is removed, because the new
@@ -42,16 +42,21 @@ pub fn move_issuer(
     let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
     let (mut row, now) = (stored.row.clone(), raft_store_core::Read::now(tx).0);
     let mut kept: Vec<Certificate> = Vec::with_capacity(row.certificates.len());
-    for one in row.certificates.drain(..) {
-        let one = if is_issued_by(from, &one) {
-            Certificate { issuer: to.normalised().as_str().to_owned(), pem: String::new(), modified_ms: now, ..one }
+    for certificate in row.certificates.drain(..) {
+        let certificate = if is_issued_by(from, &certificate) {
+            Certificate {
+                issuer: to.normalised().as_str().to_owned(),
+                pem: String::new(),
+                modified_ms: now,
+                ..certificate
+            }
         } else {
-            one
+            certificate
         };
-        match kept.iter_mut().find(|other| other.identity_key() == one.identity_key()) {
+        match kept.iter_mut().find(|other| other.identity_key() == certificate.identity_key()) {
             // The user already had the certificate with the new issuer.
-            Some(duplicate) => duplicate.primary |= one.primary,
-            None => kept.push(one),
+            Some(duplicate) => duplicate.primary |= certificate.primary,
+            None => kept.push(certificate),
         }
     }
     row.certificates = kept;

@@ -38,7 +38,7 @@ pub fn link_own_certificate(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
     let stored = lookup::get(tx, realm, id)?;
-    let existing = stored.iter().flat_map(|stored| &stored.row.certificates).find(|one| identity.matches(one));
+    let existing = stored.iter().flat_map(|stored| &stored.row.certificates).find(|item| identity.matches(item));
     let label = existing.map(|existing| existing.label.clone()).unwrap_or_default();
     let new = NewCertificate { identity: identity.clone(), label, primary: false };
     add_certificate(tx, realm, id, &new, Provenance::SelfService, caller)
@@ -56,7 +56,8 @@ pub fn unlink_own_certificate(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UnlinkOwnIdentityError> {
     let stored = lookup::get(tx, realm, id)?;
-    let others = stored.iter().flat_map(|stored| &stored.row.certificates).filter(|one| !identity.matches(one)).count();
+    let others =
+        stored.iter().flat_map(|stored| &stored.row.certificates).filter(|item| !identity.matches(item)).count();
     if others == 0 && password::load_hash(tx, realm, id)?.is_none() {
         return reject(UnlinkOwnIdentityError::LastSignInMethod);
     }
@@ -72,7 +73,9 @@ pub(crate) fn record_renewal(
 ) -> Result<StoredRecord<Users>, AbortError> {
     let mut row = user.row.clone();
     let now = tx.now().0;
-    let Some(existing) = row.certificates.iter_mut().find(|one| identity.matches(one)) else { return Ok(user) };
+    let Some(existing) = row.certificates.iter_mut().find(|certificate| identity.matches(certificate)) else {
+        return Ok(user);
+    };
     if identity.pem.is_empty() || identity.not_after() <= existing.not_after() {
         return Ok(user);
     }

@@ -24,12 +24,12 @@ pub fn unlink_own_login(
     caller: &Caller,
 ) -> TxResult<StoredRecord<Users>, UnlinkOwnIdentityError> {
     let row = lookup::get(tx, realm, id)?.map(|stored| stored.row).unwrap_or_default();
-    let is_sibling = |one: &&LinkedIdentity| {
-        (one.kind, login.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && one.issuer == login.issuer
+    let is_sibling = |item: &&LinkedIdentity| {
+        (item.kind, login.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && item.issuer == login.issuer
     };
-    let others = || row.linked.iter().filter(|one| one.identity_key() != login.identity_key());
+    let others = || row.linked.iter().filter(|item| item.identity_key() != login.identity_key());
     if row.certificates.is_empty()
-        && others().all(|one| is_sibling(&one))
+        && others().all(|item| is_sibling(&item))
         && password::load_hash(tx, realm, id)?.is_none()
     {
         return reject(UnlinkOwnIdentityError::LastSignInMethod);

@@ -1,4 +1,7 @@
 //! SSH public keys, as in `authorized_keys`, without options.
+//!
+//! The `ssh-key` crate does not fit, because it would compile its cipher and signature dependencies only to replace the
+//! short blob reader, and it rejects security keys whose application is not UTF-8.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine;

@@ -100,7 +100,7 @@ fn postponing_a_past_end_time_revives_nothing() {
         create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
         set_end(&fixture, 1, Some(START.0 + 1000)).unwrap();
         fixture.advance_seconds(1);
-        assert_eq!(last_revocation(&fixture, 1), None, "nobody wrote anything when it came");
+        assert_eq!(last_revocation(&fixture, 1), None, "nothing was written when the time passed");
         set_end(&fixture, 1, later).unwrap();
         assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()), "{later:?}");
     }
@@ -128,8 +128,8 @@ fn new_password_revokes_access_and_is_sealed() {
     assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()));
     let none = fixture.transact(|tx| password::remove(tx, &vo(), uid(1), &root()));
     assert_eq!(none, Err(password::RemovePasswordError::PasswordNotSet));
-    let nobody = fixture.transact(|tx| password::set(tx, &vo(), uid(9), &hash, &root()));
-    assert_eq!(nobody, Err(password::SetPasswordError::UserNotFound));
+    let unknown = fixture.transact(|tx| password::set(tx, &vo(), uid(9), &hash, &root()));
+    assert_eq!(unknown, Err(password::SetPasswordError::UserNotFound));
     let events = serde_json::to_string(&fixture.events()).unwrap();
     assert!(!events.contains("argon2") && !events.contains("tea-pot"));
 }

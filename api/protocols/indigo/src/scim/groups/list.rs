@@ -10,6 +10,7 @@ use woad_identity::{GroupId, UserId};
 use super::parse_group_id;
 use crate::objects::{GroupObject, ObjectRenderer, ResourceReference};
 use crate::operation::{IamCall, ListResponse, ScimResponse, load_each};
+use crate::path::IdPath;
 use crate::scim::parse_page;
 use crate::scim::projection::AttributeProjection;
 
@@ -35,8 +36,8 @@ pub(super) async fn list_groups(call: IamCall) -> ListResult<PartialGroup> {
 }
 
 /// Lists a group's members, sorted by user name.
-pub(super) async fn list_members(call: IamCall) -> ListResult<ResourceReference> {
-    let (page, id) = (parse_page(&call)?, parse_group_id(&call));
+pub(super) async fn list_members(call: IamCall<(), IdPath>) -> ListResult<ResourceReference> {
+    let (page, id) = (parse_page(&call)?, parse_group_id(&call.path));
     let permission = id.as_ref().map_or(Permission::ReadUsers, |id| Permission::ReadGroup(*id));
     let list = call.find_page(
         permission,
@@ -53,8 +54,8 @@ pub(super) async fn list_members(call: IamCall) -> ListResult<ResourceReference>
 }
 
 /// Lists a group's direct subgroups, sorted by name.
-pub(super) async fn list_subgroups(call: IamCall) -> ListResult<ResourceReference> {
-    let (page, id) = (parse_page(&call)?, parse_group_id(&call));
+pub(super) async fn list_subgroups(call: IamCall<(), IdPath>) -> ListResult<ResourceReference> {
+    let (page, id) = (parse_page(&call)?, parse_group_id(&call.path));
     let permission = id.as_ref().map_or(Permission::ReadUsers, |id| Permission::ReadGroup(*id));
     let list = call.read(|view| {
         let access = call.authorize_read(view, permission)?;

@@ -16,6 +16,7 @@ use woad_scim_resources::limits::MAX_MEMBER_CHANGES;
 
 use super::{load_group, map_domain_error, parse_group_id};
 use crate::operation::{IamCall, MemberCall};
+use crate::path::IdPath;
 use crate::scim::PatchOp;
 
 /// The changes to a group's members.
@@ -84,8 +85,8 @@ fn remove_member(
     map_member_result(group::remove_member(tx, call.realm_id(), user, group, &call.caller)?.into_inner(), user)
 }
 
-pub(super) async fn handle(call: IamCall<PatchGroupRequest>) -> Result<(), IamError> {
-    let id = parse_group_id(&call);
+pub(super) async fn handle(call: IamCall<PatchGroupRequest, IdPath>) -> Result<(), IamError> {
+    let id = parse_group_id(&call.path);
     let permission = id.as_ref().map_or(Permission::Provision, |id| Permission::ManageGroup(*id));
     let operations = call.body(permission).await?.operations;
     let members: Result<Vec<(PatchOp, Vec<UserId>)>, IamError> =

@@ -18,6 +18,7 @@ use woad_identity::step::HandlerError;
 use super::PAGE_PARAMS;
 use crate::objects::{GroupObject, ObjectRenderer};
 use crate::operation::{IamCall, MemberCall, Operation, OperationTable, ScimResponse};
+use crate::path::IdPath;
 
 const PATH: &str = "/scim/Groups";
 const ITEM_PATH: &str = "/scim/Groups/{id}";
@@ -41,8 +42,8 @@ fn group_not_found(id: &str) -> IamError {
 }
 
 /// Parses the group ID in the path. A malformed ID is reported as not found.
-fn parse_group_id(call: &MemberCall) -> Result<GroupId, IamError> {
-    GroupId::parse(call.path_param(0)).map_err(|_| group_not_found(call.path_param(0)))
+fn parse_group_id(path: &IdPath) -> Result<GroupId, IamError> {
+    GroupId::parse(&path.id).map_err(|_| group_not_found(&path.id))
 }
 
 /// Loads a group, if the caller has this permission.
@@ -65,8 +66,8 @@ fn load_group_object<R: Read>(
     Ok(ObjectRenderer::new(call.authorize_read(read, permission)?, &call.realm.row).render_group(&group)?)
 }
 
-async fn show(call: IamCall) -> Result<ScimResponse<Json<GroupObject>>, IamError> {
-    let id = parse_group_id(&call);
+async fn show(call: IamCall<(), IdPath>) -> Result<ScimResponse<Json<GroupObject>>, IamError> {
+    let id = parse_group_id(&call.path);
     let permission = id.as_ref().map_or(Permission::ReadUsers, |id| Permission::ReadGroup(*id));
     let group = call.read(|view| {
         call.authorize(view, permission)?;
@@ -75,8 +76,8 @@ async fn show(call: IamCall) -> Result<ScimResponse<Json<GroupObject>>, IamError
     group.await.map(|group| ScimResponse(Json(group)))
 }
 
-async fn delete(call: IamCall) -> Result<(), IamError> {
-    let id = parse_group_id(&call);
+async fn delete(call: IamCall<(), IdPath>) -> Result<(), IamError> {
+    let id = parse_group_id(&call.path);
     let permission = id.as_ref().map_or(Permission::Provision, |id| Permission::ManageGroup(*id));
     let done = call.transact(|tx| {
         call.authorize(tx, permission)?;

@@ -10,9 +10,10 @@ use super::create::GroupInput;
 use super::{load_group, load_group_object, map_domain_error, name, parse_group_id};
 use crate::objects::GroupObject;
 use crate::operation::{IamCall, ScimResponse};
+use crate::path::IdPath;
 
-pub(super) async fn handle(call: IamCall<GroupInput>) -> Result<ScimResponse<Json<GroupObject>>, IamError> {
-    let (input, id) = (call.body(Permission::Provision).await?, parse_group_id(&call));
+pub(super) async fn handle(call: IamCall<GroupInput, IdPath>) -> Result<ScimResponse<Json<GroupObject>>, IamError> {
+    let (input, id) = (call.body(Permission::Provision).await?, parse_group_id(&call.path));
     let done = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Provision)?;
         let id = id.clone()?;

@@ -8,9 +8,10 @@ use woad_scim_resources::purge;
 
 use super::{parse_user_id, user_not_found};
 use crate::operation::IamCall;
+use crate::path::IdPath;
 
-pub(super) async fn handle(call: IamCall) -> Result<(), IamError> {
-    let id = parse_user_id(&call);
+pub(super) async fn handle(call: IamCall<(), IdPath>) -> Result<(), IamError> {
+    let id = parse_user_id(&call.path);
     let done = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Provision)?;
         let id = id.clone()?;

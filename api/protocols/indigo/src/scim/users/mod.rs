@@ -23,6 +23,7 @@ use woad_scim_resources::record_part;
 
 use crate::objects::{ObjectRenderer, UserObject};
 use crate::operation::{IamCall, MemberCall, Operation, OperationTable, ScimResponse};
+use crate::path::IdPath;
 use patch::PatchUserRequest;
 pub(super) use patch::{PatchTarget, patch_user};
 
@@ -30,7 +31,7 @@ const PATH: &str = "/scim/Users";
 const ITEM_PATH: &str = "/scim/Users/{id}";
 
 pub(super) fn add_operations(all: OperationTable) -> OperationTable {
-    let list = Operation::get(PATH, "People").query(&["count", "startIndex", "attributes", "filters", "filter"]);
+    let list = Operation::get(PATH, "List users").query(&["count", "startIndex", "attributes", "filters", "filter"]);
     all.with(&list.scim(), list::handle)
         .with(&Operation::post(PATH, "Create a user").scim(), create::handle)
         .with(&Operation::post("/scim/Users/Bulk", "Create and update users in bulk").scim(), bulk::handle)
@@ -45,8 +46,8 @@ fn user_not_found(id: &str) -> IamError {
 }
 
 /// Parses the user ID in the path. A malformed ID is reported as not found.
-fn parse_user_id(call: &MemberCall) -> Result<UserId, IamError> {
-    UserId::parse(call.path_param(0)).map_err(|_| user_not_found(call.path_param(0)))
+fn parse_user_id(path: &IdPath) -> Result<UserId, IamError> {
+    UserId::parse(&path.id).map_err(|_| user_not_found(&path.id))
 }
 
 /// Loads and renders a user, if the caller has this permission.
@@ -79,13 +80,13 @@ pub(super) async fn show_user(call: &MemberCall, id: UserId) -> Result<ScimRespo
     user.await.map(|user| ScimResponse(Json(user)))
 }
 
-async fn show(call: IamCall) -> Result<ScimResponse<Json<PartialUser>>, IamError> {
-    show_user(&call, parse_user_id(&call)?).await
+async fn show(call: IamCall<(), IdPath>) -> Result<ScimResponse<Json<PartialUser>>, IamError> {
+    show_user(&call, parse_user_id(&call.path)?).await
 }
 
 /// Patches a user. Users can change their own record here as at `/scim/Me`, because INDIGO IAM's dashboard does so.
-async fn handle_patch(call: IamCall<PatchUserRequest>) -> Result<(), IamError> {
-    let id = parse_user_id(&call);
+async fn handle_patch(call: IamCall<PatchUserRequest, IdPath>) -> Result<(), IamError> {
+    let id = parse_user_id(&call.path);
     if let Ok(id) = id
         && call.caller.user_id() == Some(id)
         && !call.view(Freshness::Local, |view| Ok(call.authorize(view, Permission::Provision).is_ok())).await?

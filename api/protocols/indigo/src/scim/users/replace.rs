@@ -12,11 +12,14 @@ use super::patch::{conflict_messages, set_fields};
 use super::{load_user_object, parse_user_id, user_not_found};
 use crate::objects::UserObject;
 use crate::operation::{IamCall, ScimResponse};
+use crate::path::IdPath;
 
-pub(super) async fn handle(call: IamCall<UserInput>) -> Result<ScimResponse<Json<UserObject>>, IamError> {
+pub(super) async fn handle(call: IamCall<UserInput, IdPath>) -> Result<ScimResponse<Json<UserObject>>, IamError> {
     let input = call.body(Permission::Provision).await?;
-    let (id, validated) =
-        (parse_user_id(&call), input.validate_required().and_then(|()| UserIdentities::from_input(input.extension())));
+    let (id, validated) = (
+        parse_user_id(&call.path),
+        input.validate_required().and_then(|()| UserIdentities::from_input(input.extension())),
+    );
     let password = NewPassword::from_input(&call, input.password.as_ref()).await?;
     let done = call.transact(|tx| {
         let access = call.authorize_read(tx, Permission::Provision)?;

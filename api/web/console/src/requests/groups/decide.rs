@@ -79,11 +79,11 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let bad_request = GroupRequestsPageState { status: StatusCode::BAD_REQUEST, ..GroupRequestsPageState::default() };
     if selected.is_empty() {
         let error = Some(visit.lang.text("requests-none-chosen"));
-        return render(&visitor, GroupRequestsPageState { refusal: error, ..bad_request }).await;
+        return render(&visitor, GroupRequestsPageState { error, ..bad_request }).await;
     }
     let decision = match parse_decision(visit.lang, form).ok_or_else(|| visit.fail(PageErrorKind::BadRequest))? {
         Ok(decision) => decision,
-        Err(errors) => return render(&visitor, GroupRequestsPageState { faults: errors, ..bad_request }).await,
+        Err(errors) => return render(&visitor, GroupRequestsPageState { errors, ..bad_request }).await,
     };
     for id in &selected {
         decide_one(visit, *id, &decision, &visitor.caller).await?;

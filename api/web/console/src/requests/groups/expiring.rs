@@ -6,14 +6,15 @@ use http::StatusCode;
 use raft_store_core::{AbortError, View};
 use woad_enrolment::group_request::display_name;
 use woad_enrolment::membership_expiry::{ExtendMembershipError, extend, list_expiring};
-use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Services, WithPath};
 use woad_identity::text::trim;
 use woad_identity::{GroupId, UserId};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::expiry_date::parse_end_of_day;
 use woad_ui::menu::MenuSection;
 
+use crate::path::GroupPath;
 use crate::requests::tabs::build_tabs;
 use woad_ui::error::PageError;
 use woad_ui::form_errors::FormErrors;
@@ -31,7 +32,7 @@ const USER_FIELD_PREFIX: &str = "person-";
 const EXPIRY_FIELD: &str = "ends";
 
 #[derive(Template)]
-#[template(path = "group_ends.html")]
+#[template(path = "expiring_memberships.html")]
 struct ExpiringMembershipsPage {
     shell: PageLayout,
     tabs: Vec<(String, String, bool)>,
@@ -40,8 +41,8 @@ struct ExpiringMembershipsPage {
     group: String,
     group_name: String,
     notice: Option<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
     count: String,
     lines: Vec<ExpiringMemberRow>,
     /// Whether there are more members than the page shows.
@@ -63,12 +64,12 @@ struct ExpiringMemberRow {
 struct ExpiringPageState {
     status: StatusCode,
     notice: Option<String>,
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
 }
 
-fn group_id_from_path(visit: &PageRequest) -> Result<GroupId, PageError> {
-    let text = visit.call.path.first().map(String::as_str).unwrap_or_default();
+fn group_id_from_path(visit: &PageRequest, path: &GroupPath) -> Result<GroupId, PageError> {
+    let text = path.group.as_str();
     GroupId::parse(text).map_err(|_| visit.fail(PageErrorKind::NotFound))
 }
 
@@ -79,12 +80,9 @@ async fn render(
 ) -> Result<Response, PageError> {
     let template = visitor.read(|view| build_page(visitor, view, group)).await?;
     let template = template.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
-    let ExpiringPageState { status, notice, refusal: error, faults: errors } = state;
+    let ExpiringPageState { status, notice, error, errors } = state;
     let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(
-        status,
-        &ExpiringMembershipsPage { shell, notice, refusal: error, faults: errors, ..template },
-    ))
+    Ok(page::render_console(status, &ExpiringMembershipsPage { shell, notice, error, errors, ..template }))
 }
 
 fn build_page(
@@ -111,8 +109,8 @@ fn build_page(
         group: group.to_string(),
         group_name: found.group_name,
         notice: None,
-        refusal: None,
-        faults: FormErrors::empty(),
+        error: None,
+        errors: FormErrors::empty(),
         count: lang.with("group-ends-count", "count", found.count),
         lines: rows.collect(),
         more: found.count > PAGE_SIZE,
@@ -127,18 +125,28 @@ fn build_page(
 }
 
 /// Handles `GET /requests/groups/{group}`.
-pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, GroupPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let notice = (!visitor.query_param("done").is_empty()).then(|| visitor.lang().text("group-ends-done"));
-    render(&visitor, group_id_from_path(&visitor.page)?, ExpiringPageState { notice, ..ExpiringPageState::default() })
-        .await
+    render(
+        &visitor,
+        group_id_from_path(&visitor.page, &path)?,
+        ExpiringPageState { notice, ..ExpiringPageState::default() },
+    )
+    .await
 }
 
 /// Handles `POST /requests/groups/{group}`. Each membership is extended separately, so that one failure does not block
 /// the others.
-pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, GroupPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let (lang, form, group) = (visitor.lang(), visitor.form(), group_id_from_path(&visitor.page)?);
+    let (lang, form, group) = (visitor.lang(), visitor.form(), group_id_from_path(&visitor.page, &path)?);
     if visitor.is_redisplay() {
         return render(&visitor, group, ExpiringPageState::default()).await;
     }
@@ -147,8 +155,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let selected: Vec<UserId> = selected.take(PAGE_SIZE).collect();
     let bad_request = ExpiringPageState { status: StatusCode::BAD_REQUEST, ..ExpiringPageState::default() };
     if selected.is_empty() {
-        let refusal = Some(lang.text("requests-none-chosen"));
-        return render(&visitor, group, ExpiringPageState { refusal, ..bad_request }).await;
+        let rejection = Some(lang.text("requests-none-chosen"));
+        return render(&visitor, group, ExpiringPageState { error: rejection, ..bad_request }).await;
     }
     let expiry_ms = match trim(form.get(EXPIRY_FIELD).unwrap_or_default()) {
         "" => Some(0),
@@ -156,7 +164,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     };
     let Some(expiry_ms) = expiry_ms else {
         let errors = FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-no-day"));
-        return render(&visitor, group, ExpiringPageState { faults: errors, ..bad_request }).await;
+        return render(&visitor, group, ExpiringPageState { errors, ..bad_request }).await;
     };
     let (realm, caller, mut last_error) = (visitor.realm(), &visitor.caller, None);
     for user in selected {
@@ -174,7 +182,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     render(
         &visitor,
         group,
-        ExpiringPageState { faults: FormErrors::single(EXPIRY_FIELD, lang.text(key)), ..bad_request },
+        ExpiringPageState { errors: FormErrors::single(EXPIRY_FIELD, lang.text(key)), ..bad_request },
     )
     .await
 }

@@ -5,5 +5,5 @@ mod expiring;
 mod show;
 
 pub(crate) use decide::submit as decide;
-pub(crate) use expiring::{show as show_ends, submit as extend};
+pub(crate) use expiring::{show as show_expiring, submit as extend};
 pub(crate) use show::show;

@@ -46,8 +46,8 @@ struct GroupRequestsPage {
     /// The outcome of each request that was just decided; `went_well` is set if all succeeded.
     outcomes: Vec<Safe<String>>,
     went_well: bool,
-    refusal: Option<String>,
-    faults: FormErrors,
+    error: Option<String>,
+    errors: FormErrors,
     count: String,
     /// The search text; `None` if there are too few requests to show a search field.
     search: Option<String>,
@@ -74,8 +74,8 @@ struct GroupRequestRow {
 #[derive(Default)]
 pub(super) struct GroupRequestsPageState {
     pub(super) status: StatusCode,
-    pub(super) refusal: Option<String>,
-    pub(super) faults: FormErrors,
+    pub(super) error: Option<String>,
+    pub(super) errors: FormErrors,
 }
 
 impl GroupRequestRow {
@@ -94,8 +94,10 @@ impl GroupRequestRow {
     }
 
     /// Returns whether the name, username, email address or group contains the search text.
-    fn matches_search(&self, words: &str) -> bool {
-        [&self.name, &self.user_name, &self.email, &self.group].into_iter().any(|text| fold::word(text).contains(words))
+    fn matches_search(&self, expected: &str) -> bool {
+        [&self.name, &self.user_name, &self.email, &self.group]
+            .into_iter()
+            .any(|text| fold::word(text).contains(expected))
     }
 }
 
@@ -115,9 +117,9 @@ pub(super) async fn render(
     state: GroupRequestsPageState,
 ) -> Result<Response, PageError> {
     let template = visitor.read(|view| build_page(visitor, view)).await?;
-    let GroupRequestsPageState { status, refusal: error, faults: errors } = state;
+    let GroupRequestsPageState { status, error, errors } = state;
     let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
-    Ok(page::render_console(status, &GroupRequestsPage { shell, refusal: error, faults: errors, ..template }))
+    Ok(page::render_console(status, &GroupRequestsPage { shell, error, errors, ..template }))
 }
 
 fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRequestsPage, AbortError> {
@@ -161,8 +163,8 @@ fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<GroupRe
         shell,
         outcomes,
         went_well,
-        refusal: None,
-        faults: FormErrors::empty(),
+        error: None,
+        errors: FormErrors::empty(),
         count,
         search: (total > 10 || !search.is_empty()).then_some(search),
         lines: rows,

@@ -25,7 +25,7 @@ pub(super) fn aup_row(
     };
     let signed = aup::signed_ms(&user.row);
     let is_current = signed.is_some_and(|at| aup.terms.is_current_version(at));
-    let day = |at| time_format::format_date(lang, at).words;
+    let day = |at| time_format::format_date(lang, at).text;
     let button = |step, key: &str| SectionButton::user_action(lang.text(key), id, step, &[]);
     let mut buttons = Vec::new();
     if visitor.has_permission(view, Permission::Administer)? {
@@ -34,7 +34,7 @@ pub(super) fn aup_row(
     }
     let outdated = signed.filter(|_| !is_current).map(|_| lang.text("person-rules-former"));
     Ok(Some(SectionRow {
-        what: signed
+        label: signed
             .map_or_else(|| lang.text("person-rules-unsigned"), |at| lang.with("person-rules-signed", "day", day(at))),
         href: None,
         details: outdated.into_iter().collect(),
@@ -51,11 +51,11 @@ pub(super) fn attribute_sections(
     let (lang, id) = (visitor.lang(), user.key.1);
     let is_administrator = visitor.has_permission(view, Permission::Administer)?;
     let line = |(name, value): (String, &str), step| {
-        let words = lang.with("person-remove-note", "name", name.as_str());
-        let remove = || SectionButton::user_action(words, id, step, &[("name", &name)]);
+        let text = lang.with("person-remove-note", "name", name.as_str());
+        let remove = || SectionButton::user_action(text, id, step, &[("name", &name)]);
         let buttons = is_administrator.then(remove).into_iter().collect();
         let details = Some(value.to_owned()).filter(|value| !value.is_empty()).into_iter().collect();
-        SectionRow { buttons, details, href: None, what: name }
+        SectionRow { buttons, details, href: None, label: name }
     };
     let attributes =
         user.row.attributes.iter().map(|item| line((item.name.clone(), &item.value), UserAction::RemoveAttribute));
@@ -105,8 +105,8 @@ pub(super) fn account_section(
 ) -> Result<UserSection, AbortError> {
     let (lang, id, row) = (visitor.lang(), user.key.1, &user.row);
     let can_edit = is_allowed(visitor, view, Permission::UpdateUser(id))?;
-    let ends = (row.end_time_ms != 0).then(|| time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).words);
-    let ends = ends.map(|day| SectionRow { what: lang.with("person-ends", "day", day), ..SectionRow::default() });
+    let ends = (row.end_time_ms != 0).then(|| time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).text);
+    let ends = ends.map(|day| SectionRow { label: lang.with("person-ends", "day", day), ..SectionRow::default() });
     let mut section = UserSection::new(lang, "account", "person-account", ends.into_iter().chain(aup).collect());
     if is_allowed(visitor, view, Permission::SetExpiry(id))? {
         section.buttons.push(SectionButton::bulk_action(lang.text("people-end"), id, BulkActionKind::SetExpiry, ""));

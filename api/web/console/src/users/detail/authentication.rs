@@ -29,7 +29,7 @@ fn factors_row(visitor: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> R
     let reset = is_allowed(visitor, view, Permission::ResetFactors(id))?
         .then(|| SectionButton::user_action(lang.text("person-reset-factors"), id, UserAction::ResetFactors, &[]));
     Ok(Some(SectionRow {
-        what: lang.text("factor-heading"),
+        label: lang.text("factor-heading"),
         details: app.chain(passkeys).collect(),
         buttons: reset.into_iter().collect(),
         ..SectionRow::default()
@@ -57,14 +57,14 @@ pub(super) fn credentials_section(
     let email_button = (can_edit && can_email).then(|| link(UserAction::EmailLink, "person-mail-link"));
     let show_button = can_edit.then(|| link(UserAction::ShowLink, "person-show-link"));
     let mut lines = vec![SectionRow {
-        what: lang.text("account-password"),
+        label: lang.text("account-password"),
         details: if has_password { Vec::new() } else { vec![lang.text(no_password)] },
         buttons: email_button.into_iter().chain(show_button).collect(),
         ..SectionRow::default()
     }];
-    let remove = |what: &str, action: UserAction, fields: &[(&str, &str)]| {
+    let remove = |label: &str, action: UserAction, fields: &[(&str, &str)]| {
         can_link
-            .then(|| SectionButton::user_action(lang.with("person-unlink", "what", what), id, action, fields))
+            .then(|| SectionButton::user_action(lang.with("person-unlink", "what", label), id, action, fields))
             .into_iter()
             .collect()
     };
@@ -73,36 +73,36 @@ pub(super) fn credentials_section(
         let readable =
             |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
         let subject = readable(&item.subject);
-        let what = label_or(&item.label, subject.rsplit("/CN=").next().unwrap_or_default());
+        let label = label_or(&item.label, subject.rsplit("/CN=").next().unwrap_or_default());
         let expired = item.not_after().filter(|at| *at <= now.seconds()).map(|_| lang.text("person-certificate-ended"));
         SectionRow {
             details: [lang.text("account-identity-certificate"), subject].into_iter().chain(expired).collect(),
             buttons: remove(
-                &what,
+                &label,
                 UserAction::RemoveCertificate,
                 &[("subject", &item.subject), ("issuer", &item.issuer)],
             ),
-            what,
+            label,
             ..SectionRow::default()
         }
     };
     let key = |item: &SshKey| {
         let algorithm = item.value.split(' ').next().unwrap_or_default();
-        let (what, fingerprint) = (label_or(&item.label, algorithm), format!("SHA256:{}", item.fingerprint));
+        let (label, fingerprint) = (label_or(&item.label, algorithm), format!("SHA256:{}", item.fingerprint));
         SectionRow {
-            buttons: remove(&what, UserAction::RemoveKey, &[("fingerprint", &item.fingerprint)]),
+            buttons: remove(&label, UserAction::RemoveKey, &[("fingerprint", &item.fingerprint)]),
             details: vec![lang.text("account-identity-ssh-key"), fingerprint],
-            what,
+            label,
             ..SectionRow::default()
         }
     };
     let login = |item: &LinkedIdentity| {
-        let (kind, what) = (item.kind.to_string(), item.subject.clone());
+        let (kind, label) = (item.kind.to_string(), item.subject.clone());
         let fields = [("kind", kind.as_str()), ("issuer", &item.issuer), ("subject", &item.subject)];
         SectionRow {
             details: vec![lang.text("account-identity-linked"), item.issuer.clone()],
-            buttons: remove(&what, UserAction::RemoveLogin, &fields),
-            what,
+            buttons: remove(&label, UserAction::RemoveLogin, &fields),
+            label,
             ..SectionRow::default()
         }
     };
@@ -129,12 +129,12 @@ pub(super) fn sessions_row(
     if count == 0 && last.is_none() {
         return Ok(None);
     }
-    let last = last.map(|at| lang.with("person-last-login", "day", time_format::format_date(lang, at.0).words));
+    let last = last.map(|at| lang.with("person-last-login", "day", time_format::format_date(lang, at.0).text));
     let end = (count > 0 && is_allowed(visitor, view, Permission::ManageSessions(id))?).then(|| {
         SectionButton::user_action(lang.text("account-session-end-all"), id, UserAction::SignOutEverywhere, &[])
     });
     Ok(Some(SectionRow {
-        what: lang.with("person-sessions", "count", count),
+        label: lang.with("person-sessions", "count", count),
         details: last.into_iter().collect(),
         buttons: end.into_iter().collect(),
         ..SectionRow::default()
@@ -156,23 +156,23 @@ pub(super) fn clients_section(
         let can_read_clients = visitor.has_permission(view, Permission::ReadClients)?;
         let href = |client: &ClientId| can_read_clients.then(|| crate::clients::href(client, ""));
         for access in reader.client_access(id)?.clients {
-            let what = client_summary::display_name(&access.client).to_owned();
+            let item_label = client_summary::display_name(&access.client).to_owned();
             let client = &access.client.key.1;
-            let label = lang.with("person-withdraw-access", "application", what.as_str());
+            let label = lang.with("person-withdraw-access", "application", item_label.as_str());
             let revoke =
                 || SectionButton::user_action(label, id, UserAction::RevokeConsent, &[("client", client.as_str())]);
-            let since = time_format::format_date(lang, access.since_ms).words;
+            let since = time_format::format_date(lang, access.since_ms).text;
             lines.push(SectionRow {
                 href: href(client),
                 details: vec![lang.with("person-access-since", "day", since)],
                 buttons: can_act.then(revoke).into_iter().collect(),
-                what,
+                label: item_label,
             });
         }
         for client in reader.owned_clients(id)? {
             let Some(client) = reader.client(&client)? else { continue };
             lines.push(SectionRow {
-                what: client_summary::display_name(&client).to_owned(),
+                label: client_summary::display_name(&client).to_owned(),
                 href: href(&client.key.1),
                 details: vec![lang.text("person-application-own")],
                 buttons: Vec::new(),

@@ -229,7 +229,7 @@ pub(super) async fn build(
     let fields = visitor.form().parameters().iter().filter(|(name, _)| !is_typed(name)).cloned().collect();
     Ok(Some(ConfirmationPrompt {
         title: lang.with(title, "name", user_label(user)),
-        words: effect.into_iter().chain(lines).map(|message| plain(&message)).collect(),
+        text: effect.into_iter().chain(lines).map(|message| plain(&message)).collect(),
         submit: lang.text(submit),
         action: href(id),
         fields,

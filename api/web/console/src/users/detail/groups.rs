@@ -35,7 +35,7 @@ pub(super) fn groups_section(
     let allowed = check(Permission::ReadGroup)?.into_iter().zip(check(Permission::ManageGroup)?);
     let (mut lines, are_few) = (Vec::new(), all.len() <= MAX_GROUPS_WITH_BUTTONS);
     for ((name, group, row), (_, can_manage)) in all.iter().zip(allowed).filter(|(_, (can_read, _))| *can_read) {
-        let day = |key: &str, ms: u64| lang.with(key, "day", time_format::format_date(lang, ms).words);
+        let day = |key: &str, ms: u64| lang.with(key, "day", time_format::format_date(lang, ms).text);
         let from = (row.starts_ms > now_ms).then(|| day("person-group-from", row.starts_ms));
         // An expiry at midnight is shown as the day before.
         let until = (row.ends_ms != 0).then(|| day("person-group-until", row.ends_ms.saturating_sub(1)));
@@ -48,7 +48,7 @@ pub(super) fn groups_section(
             )
         };
         lines.push(SectionRow {
-            what: name.clone(),
+            label: name.clone(),
             href: Some(format!("/groups/{group}")),
             details: from.into_iter().chain(until).collect(),
             buttons: (can_manage && are_few).then(leave).into_iter().collect(),
@@ -80,21 +80,21 @@ pub(super) fn roles_section(
     for held in reader.user_roles(user)? {
         let group_name =
             held.role.group().map(|group| reader.full_name(group)).transpose()?.flatten().unwrap_or_default();
-        let what =
+        let item_label =
             roles::label(lang, held.role).unwrap_or_else(|| lang.with("person-role-manager", "group", group_name));
         let by = held.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
-        let until = (held.ends_ms != 0).then(|| time_format::format_date(lang, held.ends_ms.saturating_sub(1)).words);
+        let until = (held.ends_ms != 0).then(|| time_format::format_date(lang, held.ends_ms.saturating_sub(1)).text);
         let until = until.map(|day| lang.with("person-group-until", "day", day));
         let is_direct = by.is_none();
         let revoke = || {
-            let label = lang.with("person-withdraw-role", "role", what.as_str());
+            let label = lang.with("person-withdraw-role", "role", item_label.as_str());
             SectionButton::user_action(label, id, UserAction::RevokeRole, &[("role", &held.role.to_string())])
         };
         lines.push(SectionRow {
             buttons: (is_administrator && is_direct).then(revoke).into_iter().collect(),
             details: by.map(|group| lang.with("person-role-by", "group", group)).into_iter().chain(until).collect(),
             href: held.role.group().map(|group| format!("/groups/{group}")),
-            what,
+            label: item_label,
         });
     }
     Ok(UserSection::new(lang, "roles", "person-roles", lines))

@@ -19,14 +19,16 @@ use woad_identity::user::Users;
 use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::error::PageError;
 
+use crate::path::IdPath;
+
 pub(super) use password_link::show as show_link;
 pub(super) use show::show;
 pub(super) use submit::submit;
 
 /// Loads the user named in the path.
-pub(super) async fn load_user(visitor: &AuthenticatedRequest) -> Result<StoredRecord<Users>, PageError> {
+pub(super) async fn load_user(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<StoredRecord<Users>, PageError> {
     let not_found = || visitor.page.fail(PageErrorKind::NotFound);
-    let id = UserId::parse(visitor.path_param(0)).map_err(|_| not_found())?;
+    let id = UserId::parse(&path.id).map_err(|_| not_found())?;
     let found = visitor.read(|view| visitor.authorize_read(view, Permission::SearchUsers)?.user(id)).await?;
     found.ok_or_else(not_found)
 }

@@ -19,18 +19,18 @@ use woad_ui::time_format;
 use super::href;
 
 #[derive(Template)]
-#[template(path = "person_link.html")]
+#[template(path = "user_password_link.html")]
 struct PasswordLinkPage {
     shell: PageLayout,
     title: String,
-    words: String,
+    text: String,
     link: String,
     href: String,
 }
 
 /// Formats an expiry time.
 fn format_expiry(lang: Lang, ms: u64) -> String {
-    time_format::format_date_time(lang, ms).words
+    time_format::format_date_time(lang, ms).text
 }
 
 /// Creates a link and renders it. The inner error says why no link would work for this user.
@@ -56,7 +56,7 @@ pub(in crate::users) async fn show(
     let template = PasswordLinkPage {
         shell: visitor.read(|view| visitor.shell(view, MenuSection::Users)).await?,
         title: lang.with("person-link-title", "name", name),
-        words: lang.with("person-link-words", "until", format_expiry(lang, ends_ms)),
+        text: lang.with("person-link-words", "until", format_expiry(lang, ends_ms)),
         link,
         href: href(id),
     };

@@ -12,7 +12,7 @@ const MAX_EXPANDED_ROWS: usize = 12;
 
 /// A form that consists of a single button.
 pub(super) struct SectionButton {
-    pub(super) words: String,
+    pub(super) text: String,
     pub(super) action: String,
     pub(super) fields: Vec<(String, String)>,
 }
@@ -26,21 +26,21 @@ impl SectionButton {
                 .into_iter()
                 .filter(|(_, value)| !value.is_empty())
                 .map(|(name, value)| (name.to_owned(), value.to_owned()));
-        Self { words: label, action: "/people".to_owned(), fields: fields.collect() }
+        Self { text: label, action: "/people".to_owned(), fields: fields.collect() }
     }
 
     /// Builds a button for an action that exists only for a single user.
     pub(super) fn user_action(label: String, id: UserId, action: UserAction, fields: &[(&str, &str)]) -> Self {
         let all = [("act", action.name())].into_iter().chain(fields.iter().copied());
         let fields = all.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-        Self { words: label, action: href(id), fields }
+        Self { text: label, action: href(id), fields }
     }
 }
 
 /// A row of a section, such as a group, a credential or a client.
 #[derive(Default)]
 pub(super) struct SectionRow {
-    pub(super) what: String,
+    pub(super) label: String,
     /// The URL of the item's page; `None` if the caller has none.
     pub(super) href: Option<String>,
     pub(super) details: Vec<String>,

@@ -4,8 +4,8 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{AbortError, StoredRecord, View};
-use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_http::{Services, WithPath};
 use woad_identity::access::Permission;
 use woad_identity::access_blocker::{self, AccessBlocker};
 use woad_identity::session::Amr;
@@ -19,10 +19,11 @@ use woad_ui::time_format;
 
 use super::section::{SectionButton, UserSection};
 use super::{account, authentication, groups, href, is_allowed, load_user, user_label};
+use crate::path::IdPath;
 use crate::users::bulk_action::BulkActionKind;
 
 #[derive(Template)]
-#[template(path = "person.html")]
+#[template(path = "user.html")]
 struct UserPage {
     shell: PageLayout,
     csrf: String,
@@ -44,9 +45,9 @@ fn blocker_notice(
     user: &StoredRecord<Users>,
 ) -> Result<Option<(String, Option<SectionButton>)>, AbortError> {
     let (lang, id) = (visitor.lang(), user.key.1);
-    let day = |ms: u64| time_format::format_date(lang, ms).words;
+    let day = |ms: u64| time_format::format_date(lang, ms).text;
     Ok(match access_blocker::find_after_proof(view, user, &[Amr::Password, Amr::OneTimePassword])? {
-        None | Some(AccessBlocker::FactorNotShown) => None,
+        None | Some(AccessBlocker::FactorNotVerified) => None,
         Some(AccessBlocker::FactorMissing) => Some((lang.text("person-needs-factor"), None)),
         Some(AccessBlocker::Suspended) if user.row.managed.as_ref().is_some_and(|managed| managed.suspended) => {
             Some((lang.with("idm-suspended-there", "day", day(user.row.status_changed_ms)), None))
@@ -58,12 +59,12 @@ fn blocker_notice(
                 resume.then(|| SectionButton::bulk_action(lang.text("people-let-in"), id, BulkActionKind::Resume, ""));
             Some((message, resume))
         }
-        Some(AccessBlocker::Ended) => {
+        Some(AccessBlocker::Expired) => {
             Some((lang.with("person-ended", "day", day(user.row.end_time_ms.saturating_sub(1))), None))
         }
         Some(AccessBlocker::Unconfirmed) => Some((lang.text("idm-unconfirmed"), None)),
         Some(AccessBlocker::TemporaryPassword) => Some((lang.text("person-temporary-password"), None)),
-        Some(AccessBlocker::RulesUnsigned) => Some((lang.text("person-has-to-sign"), None)),
+        Some(AccessBlocker::AupUnsigned) => Some((lang.text("person-has-to-sign"), None)),
         Some(AccessBlocker::ProfileIncomplete) => Some((lang.text("person-incomplete"), None)),
     })
 }
@@ -77,7 +78,7 @@ fn profile_facts(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, can
         all.extend(row.managed.as_ref().map(|managed| ("idm-one", managed.manager.clone())));
         all.push(("field-affiliation", row.affiliation.clone()));
         all.push(("field-phone", row.phones.first().map(|phone| phone.value.clone()).unwrap_or_default()));
-        all.push(("account-since", time_format::format_date(lang, row.created_ms).words));
+        all.push(("account-since", time_format::format_date(lang, row.created_ms).text));
     }
     all.into_iter().filter(|(_, value)| !value.is_empty()).map(|(key, value)| (lang.text(key), value)).collect()
 }
@@ -121,9 +122,12 @@ fn build_page(
 }
 
 /// Renders a user's page.
-pub(in crate::users) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(in crate::users) async fn show(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_page(services, call).await?;
-    let user = load_user(&visitor).await?;
+    let user = load_user(&visitor, &path).await?;
     let template = visitor.read(|view| build_page(&visitor, view, &user)).await?;
     Ok(page::render_console(StatusCode::OK, &template))
 }

@@ -5,7 +5,7 @@ use raft_store_core::{AbortError, PermissionDenial, StoredRecord, Tx};
 use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::password_link;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Form, Services};
+use woad_http::{Form, Services, WithPath};
 use woad_identity::realm::{self, Realms};
 use woad_identity::role::{self, Role, RoleHolder};
 use woad_identity::step::{self, HandlerError, TransactionStep as _};
@@ -29,6 +29,7 @@ use super::action::UserAction;
 use super::confirm::{self, CERTIFICATE, DAY, GROUP, ISSUER, KEY, KIND, MANAGER, NAME, ROLE, SUBJECT, VALUE};
 use super::{href, load_user, user_label};
 use crate::groups::picker::{self, GroupScope, GroupSelection};
+use crate::path::IdPath;
 
 const PROVENANCE: Provenance = Provenance::Administrator;
 
@@ -364,9 +365,12 @@ async fn execute(
 }
 
 /// Asks for confirmation if the action needs it, and otherwise executes it.
-pub(in crate::users) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(in crate::users) async fn submit(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, IdPath>,
+) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let user = load_user(&visitor).await?;
+    let user = load_user(&visitor, &path).await?;
     let action = UserAction::from_form(visitor.form()).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
     let mut prompt = confirm::build(&visitor, &user, action).await?;
     if let Some(prompt) = prompt.take_if(|prompt| visitor.is_redisplay() || !visitor.has_confirmed(&prompt.sure)) {
@@ -382,13 +386,13 @@ pub(in crate::users) async fn submit(services: Services, call: PageCall) -> Resu
         UserActionOutcome::Page(response) => Ok(response),
         UserActionOutcome::InvalidInput(errors) => match prompt {
             Some(prompt) => {
-                visitor.render_confirmation(MenuSection::Users, ConfirmationPrompt { faults: errors, ..prompt }).await
+                visitor.render_confirmation(MenuSection::Users, ConfirmationPrompt { errors, ..prompt }).await
             }
             None => {
                 visitor
                     .redirect_with_outcome(
                         &user_url,
-                        FlashMessage::failure(errors.iter().map(|item| item.words.clone()).collect::<String>()),
+                        FlashMessage::failure(errors.iter().map(|item| item.text.clone()).collect::<String>()),
                     )
                     .await
             }

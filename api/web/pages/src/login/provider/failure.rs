@@ -80,7 +80,7 @@ pub(in crate::login) fn failure_message(visit: &PageRequest, read: &impl Read) -
     };
     let source = SourceConfig::list_providers(read, &visit.call.realm.key)?
         .into_iter()
-        .find(|one| query.get(PROVIDER) == Some(one.id.as_str()));
+        .find(|item| query.get(PROVIDER) == Some(item.id.as_str()));
     Ok(source.map(|source| match source.text(setting::REQUIRE_MESSAGE) {
         custom if failure == ProviderFailureReason::RuleNotMet && !custom.is_empty() => custom.to_owned(),
         _ => visit.lang.with(failure.message_key(), "provider", source.display_name()),

@@ -7,7 +7,7 @@ use http::header::SET_COOKIE;
 use raft_store_core::{AbortError, Freshness, Read, View};
 use woad_connectors::SourceConnector;
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Services, cookie};
+use woad_http::{Services, WithPath, cookie};
 use woad_identity_sources::provider::{UpstreamLoginState, is_accepted_issuer};
 use woad_identity_sources::{SourceConfig, setting};
 use woad_ui::urls;
@@ -16,6 +16,7 @@ use super::failure::ProviderFailureReason;
 use crate::error::PageError;
 use crate::page;
 use crate::page_request::PageRequest;
+use crate::path::SourcePath;
 use crate::return_target::ReturnTarget;
 
 /// The parameter that requests linking the provider's account to the signed-in user.
@@ -24,7 +25,7 @@ pub(crate) const LINK: &str = "link";
 /// A button that leads to an identity provider.
 pub(crate) struct ProviderButton {
     pub(crate) href: String,
-    pub(crate) words: String,
+    pub(crate) text: String,
     /// A warning that the provider is unreachable.
     pub(crate) warning: Option<String>,
 }
@@ -51,7 +52,7 @@ pub(crate) fn list_buttons(
             .map_or(("provider-link", (LINK, "true")), |continuation| ("provider-sign-in", ("continue", continuation)));
         ProviderButton {
             href: urls::build(&start_path(source), &[parameter]),
-            words: lang.with(key, "provider", source.display_name()),
+            text: lang.with(key, "provider", source.display_name()),
             warning: remote.is_probably_down().then(|| lang.with("provider-down", "provider", source.display_name())),
         }
     };
@@ -78,12 +79,13 @@ pub(in crate::login) fn redirect_to_hinted(
 }
 
 /// Starts a sign-in at a provider. Nothing is stored: the state that the callback needs is in a cookie.
-pub(crate) async fn start_sign_in(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn start_sign_in(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, SourcePath>,
+) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
     let (realm, continuation) = (&visit.call.realm, visit.call.query.get("continue").unwrap_or_default());
-    let is_requested = |source: &SourceConfig| {
-        source.kind.is_provider() && visit.call.path.first().is_some_and(|id| id == source.id.as_str())
-    };
+    let is_requested = |source: &SourceConfig| source.kind.is_provider() && source.id.as_str() == path.source;
     let load = |view: &View<'_>| {
         let remote = SourceConnector::list_enabled(&visit.services, view, &realm.key, is_requested)?.pop();
         Ok((

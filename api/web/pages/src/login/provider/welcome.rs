@@ -60,7 +60,7 @@ pub(crate) async fn show_welcome(services: Services, call: PageCall) -> Result<R
     message::render(
         &visit,
         StatusCode::OK,
-        PageMessage { title: lang.text("provider-welcome-title"), words: paragraphs, onwards: next_link },
+        PageMessage { title: lang.text("provider-welcome-title"), text: paragraphs, next: next_link },
     )
     .await
 }

@@ -48,8 +48,8 @@ pub(super) async fn metadata(services: Services, call: PageCall) -> Result<Respo
     Ok(([(CONTENT_TYPE, "application/samlmetadata+xml")], document).into_response())
 }
 
-pub(super) async fn reject(visit: &PageRequest, why: &SamlRequestError) -> Result<Response, PageError> {
-    tracing::info!(reason = %why, "request from a SAML application rejected");
-    let is_malformed = matches!(why, SamlRequestError::Message(error) if error.is_malformed());
-    crate::saml::page::render_rejection(visit, "saml-application-refused", &why.to_string(), is_malformed).await
+pub(super) async fn reject(visit: &PageRequest, reason: &SamlRequestError) -> Result<Response, PageError> {
+    tracing::info!(reason = %reason, "request from a SAML application rejected");
+    let is_malformed = matches!(reason, SamlRequestError::Message(error) if error.is_malformed());
+    crate::saml::page::render_rejection(visit, "saml-application-refused", &reason.to_string(), is_malformed).await
 }

@@ -2,8 +2,8 @@
 
 use axum::response::Response;
 use raft_store_core::{Freshness, Read as _, TxDecision};
-use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind, PageRenderer as _, UploadCall};
+use woad_http::{Services, WithPath};
 use woad_identity::ClientId;
 use woad_identity::authorize::FormPostResponse;
 use woad_identity::saml_idp::{self, AssertionContent, FailureStatus, PendingSamlRequest, ReceivedMessage, SamlError};
@@ -12,6 +12,7 @@ use super::provider::{load_identity_provider, reject};
 use crate::error::{DefaultPageRenderer, PageError};
 use crate::page;
 use crate::page_request::PageRequest;
+use crate::path::ClientPath;
 use crate::saml::page::generate_message_id;
 
 const RELAY_STATE: &str = "RelayState";
@@ -48,10 +49,13 @@ pub(super) async fn sso_post(services: Services, call: UploadCall) -> Result<Res
 }
 
 /// Handles `GET /saml/idp/start/{client}`: IdP-initiated sign-in.
-pub(super) async fn start_idp_initiated(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn start_idp_initiated(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, ClientPath>,
+) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
     let (call, not_found) = (&visit.call, || visit.fail(PageErrorKind::NotFound));
-    let id = call.path.first().and_then(|id| ClientId::parse(id).ok()).ok_or_else(not_found)?;
+    let id = ClientId::parse(&path.client).map_err(|_| not_found())?;
     let relay_state = call.query.get(RELAY_STATE).unwrap_or_default();
     let result = visit.view(Freshness::Linearizable, |view| {
         saml_idp::begin_idp_initiated_login(view, &call.realm.key, &id, relay_state)

@@ -41,7 +41,7 @@ async fn verify_response(visit: &PageRequest) -> Result<Result<VerifiedResponse,
     };
     let load = |view: &View<'_>| {
         let remote = SourceConnector::get(&visit.services, view, &realm.key, &source_id)?
-            .filter(|one| one.source().is_on(setting::ENABLED));
+            .filter(|item| item.source().is_on(setting::ENABLED));
         let idp = remote.as_ref().map(|remote| idps::find(view, remote.source(), &received.issuer())).transpose()?;
         Ok((remote.zip(idp.flatten()), view.now().0 / 1000))
     };

@@ -67,7 +67,8 @@ pub(crate) async fn indigo_login(services: Services, call: PageCall) -> Result<R
     let visit = PageRequest::new(services, call);
     let load = |view: &View<'_>| {
         let hinted = redirect_to_hinted(&visit, view, visit.call.query.get(IDP).unwrap_or_default(), "")?;
-        Ok(hinted.or(super::find_source(&visit, view)?.map(|remote| page::see_other(&start_path(remote.source())))))
+        Ok(hinted
+            .or(super::find_source(&visit, None, view)?.map(|remote| page::see_other(&start_path(remote.source())))))
     };
     visit.view(Freshness::Local, load).await?.ok_or_else(|| visit.fail(PageErrorKind::NotFound))
 }

@@ -14,7 +14,7 @@ use raft_store_core::{Freshness, View};
 use serde_json::{Value, json};
 use woad_connectors::{SourceConnector, SourceRequestContext};
 use woad_http::page::{PageCall, PageErrorKind};
-use woad_http::{Services, cookie};
+use woad_http::{Services, WithPath, cookie};
 use woad_identity_sources::saml_sp::{IdpSearchIndex, IdpSummary, idps};
 use woad_identity_sources::setting;
 use woad_ui::urls;
@@ -24,6 +24,7 @@ use crate::error::PageError;
 use crate::layout::PageLayout;
 use crate::login::provider::start::{LINK, start_path};
 use crate::page_request::PageRequest;
+use crate::path::SourcePath;
 use crate::{language, page};
 
 /// The maximum number of IdPs shown at once.
@@ -38,7 +39,7 @@ struct IdpOption {
 }
 
 #[derive(Template)]
-#[template(path = "institutes.html")]
+#[template(path = "idp_discovery.html")]
 struct IdpDiscoveryPage {
     shell: PageLayout,
     action: String,
@@ -60,8 +61,11 @@ fn remembered_idp(visit: &PageRequest) -> Option<String> {
     String::from_utf8(BASE64_URL_SAFE_NO_PAD.decode(visit.call.cookie(cookie::LAST_SAML_IDP)?).ok()?).ok()
 }
 
-async fn load_index(visit: &PageRequest) -> Result<(Arc<SourceConnector>, Arc<IdpSearchIndex>), PageError> {
-    let remote = visit.view(Freshness::Local, |view| super::find_source(visit, view)).await?;
+async fn load_index(
+    visit: &PageRequest,
+    path: Option<&SourcePath>,
+) -> Result<(Arc<SourceConnector>, Arc<IdpSearchIndex>), PageError> {
+    let remote = visit.view(Freshness::Local, |view| super::find_source(visit, path, view)).await?;
     let remote = remote
         .filter(|entry| entry.source().is_on(setting::ENABLED))
         .ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
@@ -73,12 +77,15 @@ async fn load_index(visit: &PageRequest) -> Result<(Arc<SourceConnector>, Arc<Id
 }
 
 /// Handles `GET /login/with/{id}/institutes`. The page's script requests the same page as the user types.
-pub(crate) async fn show_discovery(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn show_discovery(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, SourcePath>,
+) -> Result<Response, PageError> {
     if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
     let visit = PageRequest::new(services, call);
-    let ((remote, search), lang) = (load_index(&visit).await?, visit.lang);
+    let ((remote, search), lang) = (load_index(&visit, Some(&path)).await?, visit.lang);
     let (source, param) = (remote.source(), |name: &str| visit.call.query.get(name).unwrap_or_default());
     let (continuation, search_text) = (param("continue"), param("search").trim());
     let load = |view: &View<'_>| {
@@ -95,14 +102,14 @@ pub(crate) async fn show_discovery(services: Services, call: PageCall) -> Result
         domain: entry.domain.clone(),
     };
     let found = search.find(search_text, MAX_RESULTS + 1);
-    let (status, shown) = match found.len() {
+    let (status, listed) = match found.len() {
         _ if search.count() == 0 => (lang.with("provider-down", "provider", source.display_name()), 0),
         0 => (lang.text("saml-none-found"), 0),
         count if count <= MAX_RESULTS => (lang.with("saml-found", "count", count), count),
         _ if search_text.is_empty() => (lang.with("saml-type", "number", lang.format_number(search.count())), 0),
         _ => (lang.text("saml-many-found"), MAX_RESULTS),
     };
-    let mut found: Vec<IdpOption> = found.into_iter().take(shown).map(to_option).collect();
+    let mut found: Vec<IdpOption> = found.into_iter().take(listed).map(to_option).collect();
     found.sort_by_cached_key(|entry| entry.name.to_lowercase());
     let template = IdpDiscoveryPage {
         shell,
@@ -124,12 +131,12 @@ pub(crate) async fn show_discovery(services: Services, call: PageCall) -> Result
 /// Handles `GET /saml/idps`: the same search, in the form that INDIGO IAM's pages request.
 pub(crate) async fn list_idps(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = PageRequest::new(services, call);
-    let (_, search) = load_index(&visit).await?;
-    let shown = |entry: &IdpSummary| {
+    let (_, search) = load_index(&visit, None).await?;
+    let listed = |entry: &IdpSummary| {
         let names: Vec<Value> =
             entry.names.iter().map(|(language, name)| json!({ "localString": name, "language": language })).collect();
         json!({ "entityId": entry.entity_id, "organizationName": entry.name("en"), "displayNames": names })
     };
     let found = search.find(visit.call.query.get("q").unwrap_or_default(), MAX_RESULTS);
-    Ok(Json(found.into_iter().map(shown).collect::<Vec<_>>()).into_response())
+    Ok(Json(found.into_iter().map(listed).collect::<Vec<_>>()).into_response())
 }

@@ -4,18 +4,31 @@
 use axum::response::{IntoResponse as _, Response};
 use http::header::CONTENT_TYPE;
 use raft_store_core::Freshness;
-use woad_http::Services;
 use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{Services, WithPath};
 
 use crate::error::PageError;
 use crate::layout;
 use crate::page_request::PageRequest;
+use crate::path::SourcePath;
+
+/// Handles `GET /saml/metadata/{id}`.
+pub(crate) async fn metadata(
+    services: Services,
+    WithPath(call, path): WithPath<PageCall, SourcePath>,
+) -> Result<Response, PageError> {
+    serve(&PageRequest::new(services, call), Some(&path)).await
+}
+
+/// Handles `GET /saml/metadata`: the metadata of the oldest SAML identity source.
+pub(crate) async fn default_metadata(services: Services, call: PageCall) -> Result<Response, PageError> {
+    serve(&PageRequest::new(services, call), None).await
+}
 
 /// Serves the metadata, even for an identity source that is not enabled yet, since it has to be registered first.
-pub(crate) async fn metadata(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = PageRequest::new(services, call);
+async fn serve(visit: &PageRequest, path: Option<&SourcePath>) -> Result<Response, PageError> {
     let (remote, realm) =
-        (visit.view(Freshness::Linearizable, |view| super::find_source(&visit, view)).await?, &visit.call.realm);
+        (visit.view(Freshness::Linearizable, |view| super::find_source(visit, path, view)).await?, &visit.call.realm);
     let document = remote.and_then(|remote| remote.sp_metadata(&realm.row, &layout::organisation_name(realm)));
     let document = document.ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
     Ok(([(CONTENT_TYPE, "application/samlmetadata+xml")], document).into_response())

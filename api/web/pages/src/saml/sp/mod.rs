@@ -12,7 +12,7 @@ pub(crate) use authn_request::indigo_login;
 pub(crate) use authn_request::{build_sign_in_url, redirect_to_hinted};
 pub(crate) use discovery::{list_idps, show_discovery};
 pub(crate) use logout::{redirect_to_idp_logout, single_logout_get, single_logout_post};
-pub(crate) use metadata::metadata;
+pub(crate) use metadata::{default_metadata, metadata};
 
 use std::sync::Arc;
 
@@ -28,12 +28,17 @@ use woad_identity_sources::{SourceKind, saml_sp};
 use crate::error::PageError;
 use crate::login::record_rejection;
 use crate::page_request::PageRequest;
+use crate::path::SourcePath;
 
 /// Returns the SAML identity source in the path or, on one of INDIGO IAM's paths, the oldest one.
-fn find_source(visit: &PageRequest, read: &impl Read) -> Result<Option<Arc<SourceConnector>>, AbortError> {
+fn find_source(
+    visit: &PageRequest,
+    path: Option<&SourcePath>,
+    read: &impl Read,
+) -> Result<Option<Arc<SourceConnector>>, AbortError> {
     let realm = &visit.call.realm.key;
-    let id = match visit.call.path.first() {
-        Some(id) => SourceId::parse(id).ok(),
+    let id = match path {
+        Some(path) => SourceId::parse(&path.source).ok(),
         None => saml_sp::find_oldest_source(read, realm)?,
     };
     let remote = id.map(|id| SourceConnector::get(&visit.services, read, realm, &id)).transpose()?.flatten();
@@ -54,19 +59,19 @@ enum SamlMessageError {
 }
 
 /// Logs the rejection and shows the error page.
-async fn reject(visit: &PageRequest, why: &SamlMessageError, is_sign_in: bool) -> Result<Response, PageError> {
+async fn reject(visit: &PageRequest, reason: &SamlMessageError, is_sign_in: bool) -> Result<Response, PageError> {
     if is_sign_in {
-        tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", reason = %why, "SAML response rejected");
+        tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", reason = %reason, "SAML response rejected");
         visit.services.metrics.record_sign_in(SignInOutcome::Rejected);
         record_rejection(visit, RejectionKind::SignIn, None);
     } else {
-        tracing::info!(reason = %why, "SAML logout request rejected");
+        tracing::info!(reason = %reason, "SAML logout request rejected");
     }
-    let is_malformed = matches!(why, SamlMessageError::Invalid(error) if error.is_malformed());
+    let is_malformed = matches!(reason, SamlMessageError::Invalid(error) if error.is_malformed());
     crate::saml::page::render_rejection(
         visit,
         if is_sign_in { "saml-refused" } else { "saml-logout-refused" },
-        &why.to_string(),
+        &reason.to_string(),
         is_malformed,
     )
     .await

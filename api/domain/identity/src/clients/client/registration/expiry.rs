@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx, TxDecision, View};
+use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord, Timestamp, Tx, TxDecision, View};
 use serde_json::json;
 
 use super::record::{ClientRegistration, Registrations, RegistrationsByExpiry, are_tables_available};
-use super::{DAY_MS, IDLE_LIFETIME_MS, owner};
+use super::{IDLE_LIFETIME_MS, owner};
 use crate::access::{Caller, WriteAccess};
 use crate::client::{self, Client};
 use crate::ids::{ClientId, RealmId};

@@ -1,12 +1,12 @@
 //! Clients registered through a federation (OpenID Federation 1.0 §12). Their client id is their entity id.
 
-use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
+use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::metadata::ClientMetadata;
 use super::record::{ClientRegistration, Registrations};
 use super::register::{RegisteredClient, RegistrationError};
-use super::{DAY_MS, UNUSED_LIFETIME_MS, rate_limit};
+use super::{UNUSED_LIFETIME_MS, rate_limit};
 use super::{locked_values, sector};
 use crate::access::{Caller, WriteAccess};
 use crate::client::create::create_unchecked;

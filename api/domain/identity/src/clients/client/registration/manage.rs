@@ -27,7 +27,7 @@ pub struct ManagementRequest<'a> {
 
 impl std::fmt::Debug for ManagementRequest<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Managed").field("id", &self.id).finish_non_exhaustive()
+        f.debug_struct("ManagementRequest").field("id", &self.id).finish_non_exhaustive()
     }
 }
 

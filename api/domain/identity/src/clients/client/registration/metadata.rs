@@ -206,8 +206,9 @@ impl ClientMetadata {
             return invalid("client_name", "no < or >");
         }
         let method = non_empty(self.token_endpoint_auth_method.as_ref());
-        let is_supported =
-            |name: &str| AuthMethod::by_name(name).is_some_and(|known| discovery::AUTH_METHODS.contains(&known));
+        let is_supported = |name: &str| {
+            AuthMethod::by_name(name).is_some_and(|candidate| discovery::AUTH_METHODS.contains(&candidate))
+        };
         if method.is_some_and(|name| !is_supported(name)) {
             return invalid("token_endpoint_auth_method", "a method that the discovery document lists");
         }

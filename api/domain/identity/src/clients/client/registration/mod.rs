@@ -8,6 +8,8 @@
 //! | an anonymous caller | deleted after [`UNUSED_LIFETIME_MS`] | deleted after [`IDLE_LIFETIME_MS`] without use, but not before its last refresh token expires |
 //! | a user | deleted after [`IDLE_LIFETIME_MS`] | kept until its owner deletes it |
 
+use raft_store_core::DAY_MS;
+
 mod assign;
 mod claim;
 mod expiry;
@@ -52,7 +54,6 @@ pub(crate) use scopes::is_offerable;
 pub(super) use expiry::delete_registration;
 pub(super) use provenance::record_administrator_update;
 
-const DAY_MS: u64 = 24 * 3600 * 1000;
 /// Lifetime of an anonymously registered client that is never used. Programs that register at every start leave one
 /// behind each time.
 pub const UNUSED_LIFETIME_MS: u64 = DAY_MS;

@@ -147,7 +147,7 @@ fn authorize_registrant(
     caller: &Caller,
 ) -> Result<Result<Option<UserId>, RegistrationError>, AbortError> {
     let registrants = realm.row.client_registration_policy()?;
-    if registrants == ClientRegistrationPolicy::Nobody {
+    if registrants == ClientRegistrationPolicy::Disabled {
         return Ok(Err(RegistrationError::Closed));
     }
     let user_id = caller

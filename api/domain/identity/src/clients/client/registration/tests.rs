@@ -112,7 +112,7 @@ fn client_owners(fixture: &TestRealm, client: &TestClient) -> Vec<UserId> {
 #[test]
 fn the_realm_setting_decides_who_may_register() {
     for (actor, anonymous_outcome, anna_outcome) in [
-        (ClientRegistrationPolicy::Nobody, Err(RegistrationError::Closed), Err(RegistrationError::Closed)),
+        (ClientRegistrationPolicy::Disabled, Err(RegistrationError::Closed), Err(RegistrationError::Closed)),
         (ClientRegistrationPolicy::Users, Err(RegistrationError::LoginRequired), Ok(vec![ANNA])),
         (ClientRegistrationPolicy::Anyone, Ok(vec![]), Ok(vec![ANNA])),
     ] {
@@ -122,7 +122,7 @@ fn the_realm_setting_decides_who_may_register() {
             register_client(&fixture, &web_metadata(), caller).map(|client| client_owners(&fixture, &client))
         };
         assert_eq!(by(&anonymous_caller()), anonymous_outcome, "{actor:?}");
-        assert!(anonymous_outcome.is_ok() || fixture.revision() == before, "a refusal writes nothing");
+        assert!(anonymous_outcome.is_ok() || fixture.revision() == before, "a rejected request writes nothing");
         assert_eq!(by(&session_caller(&fixture, ANNA)), anna_outcome, "{actor:?}");
     }
 }
@@ -328,10 +328,7 @@ fn an_ip_address_can_register_five_hundred_clients_an_hour() {
         Some(RegistrationError::RateLimited { seconds: 8 })
     );
     assert!(register_client(&fixture, &web_metadata(), &anonymous_from("192.0.2.2")).is_ok(), "another address");
-    assert!(
-        register_client(&fixture, &web_metadata(), &session_caller(&fixture, ANNA)).is_ok(),
-        "somebody who is signed in"
-    );
+    assert!(register_client(&fixture, &web_metadata(), &session_caller(&fixture, ANNA)).is_ok(), "a signed-in user");
     fixture.advance_seconds(8);
     assert!(register_client(&fixture, &web_metadata(), &anonymous_caller()).is_ok());
 }

@@ -145,7 +145,7 @@ fn every_event_has_a_type() {
     assert_eq!(rows.len(), TYPES.len(), "a row is there twice");
 }
 
-/// Checks the table in docs/audit.md.
+/// Checks the table in docs/reference/audit-events.md.
 #[test]
 fn the_manual_lists_every_type() {
     let mut expected = String::new();
@@ -156,7 +156,7 @@ fn the_manual_lists_every_type() {
         let (name, category) = (row.name, row.category);
         writeln!(expected, "| `{event}`{kind} | `{name}` | `{category}` | {} |", fields.join(", ")).unwrap();
     }
-    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/audit.md");
+    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/reference/audit-events.md");
     let page = std::fs::read_to_string(page).unwrap();
-    assert!(page.contains(&expected), "docs/audit.md must have these rows:\n{expected}");
+    assert!(page.contains(&expected), "docs/reference/audit-events.md must have these rows:\n{expected}");
 }

@@ -142,7 +142,7 @@ impl From<IssueTokenError> for AuthorizeError {
             | IssueTokenError::PublicClient
             | IssueTokenError::OwnerInactive => Self::UnauthorizedClient,
             IssueTokenError::Scope(_) => Self::InvalidScope(message),
-            IssueTokenError::UserBlocked(UserBlockedError { blocker: AccessBlocker::RulesUnsigned, .. }) => {
+            IssueTokenError::UserBlocked(UserBlockedError { blocker: AccessBlocker::AupUnsigned, .. }) => {
                 Self::AupUnsigned
             }
             IssueTokenError::UserNotFound | IssueTokenError::UserBlocked(_) => Self::AccessDenied,

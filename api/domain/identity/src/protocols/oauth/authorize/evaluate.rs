@@ -253,7 +253,7 @@ pub(super) fn check_client(
     let method = row.code_challenge_method;
     let required = row.auth_method()? == AuthMethod::None
         || is_custom_scheme(&target.registered_uri)
-        || [CodeChallengeMethod::Plain, CodeChallengeMethod::S256].iter().any(|known| known.stored() == method);
+        || [CodeChallengeMethod::Plain, CodeChallengeMethod::S256].iter().any(|candidate| candidate.stored() == method);
     if required && request.code_challenge().is_none() {
         return Ok(Err(AuthorizeError::ChallengeMissing));
     }

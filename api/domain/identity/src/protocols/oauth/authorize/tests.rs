@@ -234,7 +234,7 @@ fn request_for_one_user_is_not_granted_to_another() {
     assert_eq!(query_parameter(reported.url().unwrap(), "error").as_deref(), Some("login_required"));
     assert!(
         matches!(flow.evaluate_after_login(WEB_QUERY, Some(START.0)), AuthorizeDecision::Consent(_)),
-        "a request for anybody goes on"
+        "a request for any user continues"
     );
 }
 
@@ -253,7 +253,7 @@ fn scopes_are_filtered_before_consent_and_at_each_issuance() {
         scopes: Some(vec!["profile".into()]),
     };
     flow.fixture.transact(|tx| policy::create(tx, &vo(), &fields, &root())).unwrap();
-    let AuthorizeDecision::Consent(prompt) = flow.evaluate(WEB_QUERY) else { panic!("nobody is asked") };
+    let AuthorizeDecision::Consent(prompt) = flow.evaluate(WEB_QUERY) else { panic!("no consent prompt") };
     assert_eq!(prompt.scopes.to_string(), "openid offline_access");
     assert_eq!(flow.redeem(&code).unwrap().permit.scopes().to_string(), "openid offline_access");
     let refreshed = flow.refresh_with("web", &token, None, &[]).unwrap();
@@ -381,7 +381,7 @@ fn requested_claim_needs_consent_like_a_scope() {
     let flow = FlowFixture::new();
     let claims = "claims=%7B%22userinfo%22%3A%7B%22email%22%3Anull%2C%22phone_number%22%3Anull%7D%7D";
     let AuthorizeDecision::Consent(prompt) = flow.evaluate(&format!("{WEB_QUERY}&{claims}")) else {
-        panic!("nobody is asked")
+        panic!("no consent prompt")
     };
     assert_eq!(prompt.scopes.to_string(), "openid profile offline_access claim:email");
     // A user who consented to the whole scope is not asked again for a part of it.

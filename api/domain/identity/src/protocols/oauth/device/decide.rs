@@ -36,7 +36,7 @@ pub fn approve(
             Ok(()) => approve_pending(tx, realm, session, (code, displayed_scopes), grant_id, caller)?,
             Err(error) => Err(error),
         },
-        Err(why) => Err(why),
+        Err(reason) => Err(reason),
     };
     commit_if_written(tx, result)
 }

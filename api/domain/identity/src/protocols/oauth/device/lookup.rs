@@ -147,7 +147,7 @@ pub fn lookup(
             Ok(()) => build_prompt(tx, realm, session, &code.row)?,
             Err(error) => Err(error),
         },
-        Err(why) => Err(why),
+        Err(reason) => Err(reason),
     };
     commit_if_written(tx, result)
 }

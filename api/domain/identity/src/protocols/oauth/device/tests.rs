@@ -126,7 +126,7 @@ fn decision_is_final_and_idempotent() {
     assert_eq!(devices.deny(approved.user_code), Err(UserCodeError::AlreadyDecided));
     assert_eq!(devices.lookup(approved.user_code), Err(UserCodeError::AlreadyDecided));
     devices.flow.sign_in(BEN);
-    assert_eq!(devices.approve(approved.user_code, SCOPES), Err(UserCodeError::AlreadyDecided), "it was somebody else");
+    assert_eq!(devices.approve(approved.user_code, SCOPES), Err(UserCodeError::AlreadyDecided), "another user decided");
 
     let denied = devices.request_codes("web");
     devices.deny(denied.user_code).unwrap();
@@ -187,10 +187,10 @@ fn guesses_are_throttled_by_user_and_by_network() {
     assert_eq!(devices.flow.last_event(), "device_code.delayed");
     let wait = UserCodeError::Throttled(ThrottledError { retry_after: Duration::from_secs(1) });
     assert_eq!(devices.lookup(unknown_code()).unwrap_err(), wait);
-    assert_eq!(devices.lookup(codes.user_code).unwrap_err(), wait, "nobody learns whether it is right");
+    assert_eq!(devices.lookup(codes.user_code).unwrap_err(), wait, "the code's validity is not revealed");
     assert_eq!(devices.approve(codes.user_code, SCOPES).unwrap_err(), wait);
     devices.flow.sign_in(BEN);
-    assert!(devices.lookup(codes.user_code).is_ok(), "somebody else is not concerned");
+    assert!(devices.lookup(codes.user_code).is_ok(), "other users are not affected");
     devices.flow.sign_in(ANNA);
     devices.flow.fixture.advance_seconds(1);
     assert!(devices.lookup(codes.user_code).is_ok());

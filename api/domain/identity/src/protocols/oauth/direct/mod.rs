@@ -44,7 +44,7 @@ pub struct DirectGrantRequest<'a> {
 
 impl std::fmt::Debug for DirectGrantRequest<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("DirectAsk").field("scopes", &self.scopes).finish_non_exhaustive()
+        f.debug_struct("DirectGrantRequest").field("scopes", &self.scopes).finish_non_exhaustive()
     }
 }
 

@@ -179,7 +179,7 @@ fn resolve_scopes(
             .scopes
             .iter()
             .filter(|scope| scope.as_str() != OFFLINE_ACCESS)
-            .filter_map(|one| checker.check(one).ok())
+            .filter_map(|item| checker.check(item).ok())
             .collect()),
     };
     let mut scopes = match checked {

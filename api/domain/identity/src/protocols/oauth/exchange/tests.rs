@@ -117,9 +117,9 @@ fn exchanged_token_has_the_same_user_and_the_service_as_actor() {
     assert_eq!(claims["sub"], uid(1).to_string());
     assert_eq!((&claims["client_id"], &claims["act"]), (&json!("fts"), &json!({"sub": "fts"})));
     assert_eq!(claims["scope"], "storage.read:/data");
-    let seen = fixture.introspect("storage", &fixture.sign(&exchanged.permit));
-    assert_eq!((&seen["active"], &seen["username"]), (&json!(true), &json!("alice")));
-    assert_eq!(seen["act"], json!({"sub": "fts"}));
+    let observed = fixture.introspect("storage", &fixture.sign(&exchanged.permit));
+    assert_eq!((&observed["active"], &observed["username"]), (&json!(true), &json!("alice")));
+    assert_eq!(observed["act"], json!({"sub": "fts"}));
 }
 
 /// RFC 9068 access tokens include the authentication claims, and userinfo and introspection report what the token
@@ -233,16 +233,16 @@ fn users_see_and_revoke_services_that_exchanged_their_tokens() {
         let presented = PresentedExchange { grant: GrantId([n; 16]), ..build_request(&subject, Some(&scopes)) };
         fixture.exchange_with("fts", &presented).unwrap().refresh.unwrap()
     };
-    let seen = || {
+    let observed = || {
         let all =
             fixture.store.with_view(|view| crate::consent::list_client_access(view, &vo(), uid(1))).unwrap().clients;
-        all.iter().map(|one| format!("{}: {}", one.client.key.1, one.scopes)).collect::<Vec<_>>()
+        all.iter().map(|item| format!("{}: {}", item.client.key.1, item.scopes)).collect::<Vec<_>>()
     };
     let tokens = [exchange(1), exchange(2)];
-    assert_eq!(seen(), ["fts: offline_access storage.read:/"]);
+    assert_eq!(observed(), ["fts: offline_access storage.read:/"]);
     let take_back = |client| fixture.transact(|tx| crate::consent::revoke(tx, &vo(), uid(1), &id(client), &root()));
     assert_eq!(take_back("fts"), Ok(()));
-    assert_eq!(seen(), Vec::<String>::new());
+    assert_eq!(observed(), Vec::<String>::new());
     for token in tokens {
         let rejection = fixture.refresh(token.reveal()).unwrap_err();
         assert_eq!(rejection, RefreshGrantError::Grant(GrantError::Inactive(InactiveGrantReason::ConsentRevoked)));
@@ -278,8 +278,11 @@ fn service_can_exchange_another_services_token() {
     let access = fixture.sign(&exchanged.permit);
     assert_eq!(fixture.introspect("storage", &access)["sub"], "rucio");
     let refresh = exchanged.refresh.unwrap();
-    let seen = fixture.introspect("fts", refresh.reveal());
-    assert_eq!((&seen["active"], &seen["sub"], &seen["username"]), (&json!(true), &json!("rucio"), &Value::Null));
+    let observed = fixture.introspect("fts", refresh.reveal());
+    assert_eq!(
+        (&observed["active"], &observed["sub"], &observed["username"]),
+        (&json!(true), &json!("rucio"), &Value::Null)
+    );
     let next = fixture.refresh(refresh.reveal()).unwrap();
     assert_eq!(fixture.claims(&next.permit)["sub"], "rucio");
     fixture.transact(|tx| client::set_active(tx, &vo(), &id("rucio"), false, &root())).unwrap();
@@ -381,7 +384,7 @@ fn invalid_policy_is_rejected() {
     let text = |fields: ExchangePolicyFields| rejection(&fields).to_string();
     assert_eq!(
         text(ExchangePolicyFields { origin: unknown_client, ..policy_for_any_client(PolicyRule::Deny) }),
-        "no such client: nobody"
+        "an unknown client matches nothing"
     );
     assert_eq!(text(policy_for_any_client(PolicyRule::Permit)), "exchange policy 1 is equivalent to this one");
     let rule =

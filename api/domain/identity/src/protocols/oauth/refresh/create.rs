@@ -34,7 +34,7 @@ pub(crate) fn create_family(
     if !grant.is_exchanged() {
         evict_oldest(tx, realm, &grant)?;
     } else if let DelegatedSubject::User(_) = grant.subject()? {
-        consent::note_exchange(tx, &realm.key, client.record(), &grant, expires_ms, &realm.row.path_scopes)?;
+        consent::record_exchange(tx, &realm.key, client.record(), &grant, expires_ms, &realm.row.path_scopes)?;
     }
     let row = RefreshFamily {
         grant: Some(grant),

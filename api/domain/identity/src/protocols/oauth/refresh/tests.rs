@@ -163,7 +163,7 @@ fn user_without_a_provisioning_role_gets_the_self_service_scope() {
     let scope = Some("openid offline_access scim:read scim:write".into());
     flow.patch_client("web", &ClientPatch { scope, ..ClientPatch::default() });
     let query = WEB_QUERY.replace("profile%20offline_access", "offline_access%20scim%3Aread%20scim%3Awrite");
-    let AuthorizeDecision::Consent(prompt) = flow.evaluate(&query) else { panic!("nobody is asked") };
+    let AuthorizeDecision::Consent(prompt) = flow.evaluate(&query) else { panic!("no consent prompt") };
     assert_eq!(prompt.scopes.to_string(), "openid offline_access iam:self.write");
     let url = flow.approve(&query, Some((&prompt.scopes.to_string(), ConsentDuration::Once))).unwrap();
     let token = flow.redeem(&query_parameter(&url, "code").unwrap()).unwrap().refresh.unwrap();

@@ -98,9 +98,10 @@ pub(in crate::realms::restore) fn has_lost_identity(before: &User, now: &User) -
 fn retain_identities(row: &mut User, last: Option<&User>) {
     let (certificates, ssh_keys, linked) =
         last.map_or((&[][..], &[][..], &[][..]), |last| (&last.certificates, &last.ssh_keys, &last.linked));
-    row.certificates.retain(|entry| certificates.iter().any(|known| known.identity_key() == entry.identity_key()));
-    row.ssh_keys.retain(|entry| ssh_keys.iter().any(|known| known.identity_key() == entry.identity_key()));
-    row.linked.retain(|entry| linked.iter().any(|known| known.identity_key() == entry.identity_key()));
+    row.certificates
+        .retain(|entry| certificates.iter().any(|certificate| certificate.identity_key() == entry.identity_key()));
+    row.ssh_keys.retain(|entry| ssh_keys.iter().any(|key| key.identity_key() == entry.identity_key()));
+    row.linked.retain(|entry| linked.iter().any(|candidate| candidate.identity_key() == entry.identity_key()));
     if !row.certificates.iter().any(|entry| entry.primary)
         && let Some(first) = row.certificates.first_mut()
     {

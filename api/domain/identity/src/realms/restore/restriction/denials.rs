@@ -24,8 +24,10 @@ impl Denials {
     pub(super) fn load(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Self, AbortError> {
         let with_mfa = realm.row.second_factor_groups().resolve(view, &realm.key)?.0;
         let mut groups: BTreeSet<GroupId> = with_mfa.iter().map(|group| group.key.1).collect();
-        let denying =
-            view.all::<RealmPolicies>(&realm.key)?.into_iter().filter(|one| one.row.rule == PolicyRule::Deny.stored());
+        let denying = view
+            .all::<RealmPolicies>(&realm.key)?
+            .into_iter()
+            .filter(|item| item.row.rule == PolicyRule::Deny.stored());
         groups.extend(denying.filter_map(|policy| policy.row.group.try_into().ok()).map(GroupId));
         let mut cedar = Vec::new();
         for StoredRecord { key: (realm, client), row, .. } in view.scan::<PolicySets>(&realm.key, None, usize::MAX)? {

@@ -84,7 +84,7 @@ pub(crate) fn compare_consent(states: &StateComparison<'_>, change: &RowChange<C
     let is_live = |old: &&ConsentEntry| old.expires_ms == 0 || old.expires_ms > states.last.now().0;
     let is_reverted = !before.approvals.iter().filter(is_live).all(is_covered)
         && !states.is_revoked(
-            RevocationKind::Approval,
+            RevocationKind::Consent,
             realm,
             &RevocationTarget::Approval(Box::new((*id, client.clone()))),
         );

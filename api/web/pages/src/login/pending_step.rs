@@ -1,0 +1,43 @@
+//! Loads the pending sign-in for the page of a required action.
+
+use raft_store_core::{AbortError, Freshness, View};
+use woad_http::cookie;
+use woad_identity::opaque::TokenHash;
+use woad_identity::pending::{self, LivePendingSignIn};
+
+use crate::error::PageError;
+use crate::page_request::PageRequest;
+use crate::return_target::ReturnTarget;
+
+/// The pending sign-in in this browser that waits for a required action.
+pub(super) struct PendingStep<T> {
+    pub(super) token: TokenHash,
+    pub(super) pending: LivePendingSignIn,
+    pub(super) next: Option<ReturnTarget>,
+    /// The data that the action's page needs.
+    pub(super) details: T,
+}
+
+impl<T: Send> PendingStep<T> {
+    /// Loads the sign-in and applies its language. `load_details` returns `None` if it does not wait for this action.
+    pub(super) async fn load(
+        visit: &mut PageRequest,
+        load_details: impl Fn(&View<'_>, &PageRequest, &LivePendingSignIn) -> Result<Option<T>, AbortError> + Send + Sync,
+    ) -> Result<Option<Self>, PageError> {
+        let presented = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented);
+        let Some(token) = presented else { return Ok(None) };
+        let found = visit
+            .view(Freshness::Linearizable, |view| {
+                let Ok(pending) = pending::validate(view, &visit.call.realm.key, &token)? else { return Ok(None) };
+                let Some(details) = load_details(view, visit, &pending)? else { return Ok(None) };
+                // An expired return target does not invalidate the sign-in.
+                let onwards = ReturnTarget::open(view, &visit.call.realm, &pending.record.return_to)?;
+                Ok(Some(Self { token, pending, next: onwards, details }))
+            })
+            .await?;
+        if let Some(return_target) = found.as_ref().and_then(|step| step.next.as_ref()) {
+            visit.set_language(return_target.ui_locales());
+        }
+        Ok(found)
+    }
+}
