@@ -1,4 +1,4 @@
-# promtool test rules deploy/alerts_days_test.yml: what hours and days show
+# promtool test rules deploy/alerts_days_test.yml: alerts that take hours or days to fire
 rule_files: [alerts.yml]
 evaluation_interval: 5m
 tests:
@@ -14,12 +14,12 @@ tests:
         eval_time: 50h
         exp_alerts:
           - exp_labels: {severity: critical, job: woad}
-            exp_annotations: {summary: The newest whole backup of woad is 2d 1h 0m 0s old}
+            exp_annotations: {summary: The latest complete backup of woad is 2d 1h 0m 0s old}
       - alertname: WoadBackupFails
         eval_time: 12h
         exp_alerts:
           - exp_labels: {severity: critical, job: woad, what: backup}
-            exp_annotations: {summary: woad can't save its backup}
+            exp_annotations: {summary: woad cannot back up its backup}
       - {alertname: WoadNoBackup, eval_time: 50h, exp_alerts: []}
 
   - name: a restore drill fails once, and later for good
@@ -33,7 +33,7 @@ tests:
         eval_time: 6h
         exp_alerts:
           - exp_labels: {severity: critical, job: woad}
-            exp_annotations: {summary: woad can't show that its newest backup can be restored}
+            exp_annotations: {summary: woad cannot verify that its latest backup can be restored}
 
   - name: a certificate that nobody renewed
     interval: 5m
@@ -46,4 +46,4 @@ tests:
         eval_time: 3h
         exp_alerts:
           - exp_labels: {severity: warning, job: woad, instance: '1'}
-            exp_annotations: {summary: A server certificate of 1 ends within two weeks}
+            exp_annotations: {summary: A server certificate of 1 expires within two weeks}

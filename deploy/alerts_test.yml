@@ -5,7 +5,7 @@ tests:
   - name: an upgrade, node by node, is silent
     interval: 30s
     input_series:
-      # Each node is away for a minute; the others call the cluster degraded meanwhile.
+      # Each node is down for a minute, during which the others report the cluster as degraded.
       - {series: 'woad_cluster_condition{job="woad",instance="1"}', values: '0x3 _x2 0x3 1x2 0x3 1x2 0x20'}
       - {series: 'woad_cluster_condition{job="woad",instance="2"}', values: '0x3 1x2 0x3 _x2 0x3 1x2 0x20'}
       - {series: 'woad_cluster_condition{job="woad",instance="3"}', values: '0x3 1x2 0x3 1x2 0x3 _x2 0x20'}
@@ -47,7 +47,7 @@ tests:
         eval_time: 10m
         exp_alerts:
           - exp_labels: {severity: critical, job: woad}
-            exp_annotations: {summary: 'woad has no quorum: nothing can be written'}
+            exp_annotations: {summary: 'woad has no quorum: writes are unavailable'}
 
   - name: one node is cut off, and the others go on
     interval: 30s
@@ -61,12 +61,12 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, job: woad, peer: '3'}
-            exp_annotations: {summary: Node 3 of woad does not answer the others}
+            exp_annotations: {summary: Node 3 of woad is unreachable from the other nodes}
       - alertname: WoadDegraded
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, job: woad}
-            exp_annotations: {summary: 'Something is wrong with woad: woadctl cluster status tells what'}
+            exp_annotations: {summary: 'woad is degraded: see woadctl cluster status'}
 
   - name: backups fail, and the only node restarts
     interval: 30s
@@ -78,5 +78,5 @@ tests:
         eval_time: 25m
         exp_alerts:
           - exp_labels: {severity: critical, job: woad, what: log}
-            exp_annotations: {summary: woad can't save its log}
+            exp_annotations: {summary: woad cannot back up its log}
       - {alertname: WoadBackupFails, eval_time: 40m, exp_alerts: []}

@@ -1,9 +1,9 @@
-# Installs Woad on the hosts of the group `woad`, the first of which makes the cluster that the others join. Run again, it
-# changes nothing. Beside this file it needs the package and, in a folder for each host, server.pem and server.key.
+# Installs Woad on the hosts of the group `woad`. The first host creates the cluster and the others join it. The playbook is
+# idempotent. It needs the package next to this file, and server.pem and server.key in a directory for each host.
 #
 #   ansible-playbook -i inventory ansible.yml -e package=woad_0.4.0-1_amd64.deb -e service=iam.example.org
 #
-# Secrets go by standard input and stay out of the output, also with -v.
+# Secrets are passed on standard input and never appear in the output, even with -v.
 - hosts: woad
   become: true
   serial: 1
@@ -11,7 +11,7 @@
     - name: Copy the package
       ansible.builtin.copy: {src: "{{ package }}", dest: /root/woad.deb, mode: "0644"}
 
-    - name: Install it, which starts and restarts nothing
+    - name: Install the package without starting or restarting the service
       ansible.builtin.command: apt-get install -y --no-install-recommends /root/woad.deb
       register: installed
       changed_when: "'0 upgraded, 0 newly installed' not in installed.stdout"
@@ -25,7 +25,7 @@
       loop: [{name: server.pem, mode: "0644"}, {name: server.key, mode: "0640"}]
       no_log: true
 
-    - name: Make the cluster
+    - name: Create the cluster
       ansible.builtin.command:
         cmd: >-
           woadctl setup --first --name {{ service }}
@@ -33,19 +33,19 @@
         creates: /var/lib/woad/sentinel
       when: inventory_hostname == groups.woad[0]
       register: made
-      # The answer has the link by which the administrator sets a password.
+      # The output contains the link with which the administrator sets a password.
       no_log: true
 
-    - name: Keep the answer, for whoever is to be the administrator
+    - name: Save the output for the first administrator
       ansible.builtin.copy: {content: "{{ made.stdout }}", dest: /root/woad-setup.json, mode: "0600"}
       when: made is changed
       no_log: true
 
-    - name: Look whether this host is a node already
+    - name: Check whether this host is already a node
       ansible.builtin.stat: {path: /var/lib/woad/sentinel}
       register: node
 
-    - name: Make a join token
+    - name: Create a join token
       ansible.builtin.command: woadctl token create join --ttl 10m
       delegate_to: "{{ groups.woad[0] }}"
       when: not node.stat.exists

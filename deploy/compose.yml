@@ -1,4 +1,4 @@
-# Three nodes in containers on one machine (docs/containers.md). Their https ports are 8441, 8442 and 8443 of this machine.
+# Three nodes in containers on one machine (docs/operate/containers.md). Their HTTPS ports are published as 8441, 8442 and 8443.
 x-node: &node
   image: woad
   read_only: true

@@ -1,16 +1,8 @@
 #!/usr/bin/env python3
-"""Checks that crates of this workspace depend on each other only along the arrows of docs/, that protocols leave typed tables
-to the domain, that no Rust file is too long, and that no more files need each other in a ring (`scripts/rings.py`).
+"""Checks that crates of this workspace depend on each other only as `allowed` says, that protocols leave typed tables to the
+domain, that no Rust file is too long, and that there is no new import cycle (`scripts/import_cycles.py`).
 
-    node -> api/* -> api/runtime/http -> api/domain/identity -> raft-store/core        node -> raft-store -> raft-store/core
-    node, api/runtime/http, raft-store, outgoing -> admission        node, api/runtime/http -> outgoing
-    node, woadctl -> text-file, backup        api/*, woadctl -> wire        api/domain/identity, woadctl -> fields
-    api/web/pages, api/web/console -> api/web/ui -> api/runtime/http, api/domain/enrolment
-    node, api/* -> api/domain/scim-resources -> api/domain/identity        node, api/web/pages, api/protocols/indigo, api/protocols/admin -> api/domain/enrolment -> api/domain/identity
-    node, api/* -> api/runtime/connectors -> api/domain/identity-sources -> api/domain/identity        api/runtime/connectors -> api/runtime/http, outgoing
-    api/domain/identity, api/domain/identity-sources, api/runtime/connectors -> saml
-    node, api/* -> api/domain/authorization -> api/domain/identity-sources, api/domain/enrolment
-    node, api/*, woadctl -> attribute-certificates        node, api/* without identity, woadctl -> grid-certificates
+    node -> api/protocols, api/web -> api/runtime -> api/domain -> raft-store/core        node -> raft-store -> raft-store/core
 
 `raft-store` never names a user, `identity` never names HTTP, protocols never import each other, and the programs that look
 at Woad from outside (woadctl, tests, benchmarks) do so over the wire only. The realm for unit tests is never in a program.
@@ -25,7 +17,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from rings import RingTests, check_rings  # noqa: F401 - the tests run with those below
+from import_cycles import CycleTests, check_cycles  # noqa: F401 - the tests run with those below
 
 ROOT = Path(__file__).resolve().parent.parent
 MAX_LINES = 800
@@ -55,6 +47,8 @@ SCIM_RESOURCES = "woad-scim-resources"
 BACKUP = "woad-backup"
 # The format of VOMS attribute certificates.
 ATTRIBUTE_CERTIFICATES = "woad-attribute-certificates"
+# The DER reader of both certificate crates.
+DER = "woad-der"
 # SAML's messages and metadata.
 SAML = "woad-saml"
 # The library with which services check tokens.
@@ -90,11 +84,12 @@ def allowed(name, folder, members):
         ADMISSION: set(),
         OUTGOING: {ADMISSION},
         TEXT_FILE: set(),
-        GRID_CERTIFICATES: set(),
+        DER: set(),
+        GRID_CERTIFICATES: {DER},
         BACKUP: set(),
         WIRE: set(),
         FIELDS: set(),
-        ATTRIBUTE_CERTIFICATES: set(),
+        ATTRIBUTE_CERTIFICATES: {DER},
         SAML: set(),
         VERIFY: set(),
         IDENTITY: {CORE, ATTRIBUTE_CERTIFICATES, FIELDS, SAML},
@@ -183,7 +178,7 @@ def check_lengths(root, limit=MAX_LINES):
 def main():
     command = ["cargo", "metadata", "--no-deps", "--offline", "--format-version", "1"]
     packages = json.loads(subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.PIPE).stdout)["packages"]
-    faults = [*check_arrows(packages), *check_tables(ROOT), *check_lengths(ROOT), *check_rings(ROOT)]
+    faults = [*check_arrows(packages), *check_tables(ROOT), *check_lengths(ROOT), *check_cycles(ROOT)]
     for fault in faults:
         print(f"FAULT  {fault}")
     print(f"{len(packages)} crates, {len(faults)} faults")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# chaos.sh [ARGS]: the fault lab on the programs of the development profile; its table as JSON in the folder of artifacts.
+# chaos.sh [ARGS]: runs the fault lab on the development build and writes its results as JSON to the artifacts directory.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh

@@ -2,7 +2,7 @@
 """Writes deploy/dashboard.json, the dashboard for Grafana, from the panels below.
 
 dashboard.py           writes it
-dashboard.py --check   fails if it is not what stands here
+dashboard.py --check   fails if it is out of date
 """
 
 import json
@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 OUT = Path(__file__).resolve().parent.parent / "deploy" / "dashboard.json"
-# Of Grafana's grid of 24 columns.
+# In units of Grafana's 24-column grid.
 WIDTH, HEIGHT = 8, 7
-# The label that tells nodes apart.
+# The label that identifies a node.
 NODE = "instance"
 BACKUP = "woad_backup_verified_timestamp_seconds"
 DRILL = "woad_backup_drilled_timestamp_seconds"
@@ -21,7 +21,7 @@ CERTIFICATE = "woad_tls_certificate_not_after_timestamp_seconds"
 
 
 class Panel(NamedTuple):
-    """A graph: what is drawn."""
+    """A graph and its queries."""
 
     title: str
     unit: str
@@ -42,59 +42,59 @@ def now(metric: str, by: str = "instance") -> str:
 
 
 ROWS: dict[str, list[Panel]] = {
-    "The cluster": [
+    "Cluster": [
         Panel(
             "Condition: 0 healthy, 1 degraded, 2 no quorum", "none", [(now("woad_cluster_condition"), "{{instance}}")]
         ),
         Panel("Ready for requests", "none", [(now("woad_ready"), "{{instance}}")]),
-        Panel("Who leads, as each node sees it", "none", [(now("woad_raft_leader_id"), "{{instance}}")]),
+        Panel("Leader, as seen by each node", "none", [(now("woad_raft_leader_id"), "{{instance}}")]),
     ],
     "Requests": [
         Panel("Requests", "reqps", [(rate("woad_http_requests_total", "route"), "{{route}}")]),
-        Panel("Answers by status", "reqps", [(rate("woad_http_requests_total", "code"), "{{code}}")]),
-        Panel("Time to answer, 99th percentile", "s", [(quantile("woad_http_request_seconds", "route"), "{{route}}")]),
+        Panel("Responses by status", "reqps", [(rate("woad_http_requests_total", "code"), "{{code}}")]),
+        Panel("Latency, 99th percentile", "s", [(quantile("woad_http_request_seconds", "route"), "{{route}}")]),
         Panel("Tokens", "reqps", [(rate("woad_tokens_total", "grant, outcome"), "{{grant}}: {{outcome}}")]),
-        Panel("Sign-ins with a password", "reqps", [(rate("woad_sign_ins_total", "outcome"), "{{outcome}}")]),
+        Panel("Password sign-ins", "reqps", [(rate("woad_sign_ins_total", "outcome"), "{{outcome}}")]),
         Panel(
-            "Refused",
+            "Rejected requests",
             "reqps",
             [
-                (rate("woad_requests_shed_total", "reason"), "too much {{reason}}"),
-                (rate("woad_rate_limited_total", "of"), "too many of a {{of}}"),
-                (rate("woad_authentications_throttled_total", "job"), "wrong credentials"),
+                (rate("woad_requests_shed_total", "reason"), "overload: {{reason}}"),
+                (rate("woad_rate_limited_total", "of"), "rate limit: {{of}}"),
+                (rate("woad_authentications_throttled_total", "job"), "invalid credentials"),
             ],
         ),
     ],
     "Replication": [
         Panel("Commit, 99th percentile", "s", [(quantile("woad_commit_seconds"), "commit")]),
-        Panel("Flush of the log, 99th percentile", "s", [(quantile("woad_wal_fsync_seconds", NODE), "{{instance}}")]),
-        Panel("Confirmed read, 99th percentile", "s", [(quantile("woad_read_index_seconds", NODE), "{{instance}}")]),
+        Panel("Log fsync, 99th percentile", "s", [(quantile("woad_wal_fsync_seconds", NODE), "{{instance}}")]),
+        Panel("Linearizable read, 99th percentile", "s", [(quantile("woad_read_index_seconds", NODE), "{{instance}}")]),
         Panel("Entries behind the leader", "none", [(now("woad_replication_lag_entries", "peer"), "node {{peer}}")]),
-        Panel("Since the leader heard of a node", "s", [(now("woad_peer_last_ack_seconds", "peer"), "node {{peer}}")]),
-        Panel("Clock beside the others'", "s", [(now("woad_clock_offset_seconds"), "{{instance}}")]),
+        Panel("Time since last acknowledgement", "s", [(now("woad_peer_last_ack_seconds", "peer"), "node {{peer}}")]),
+        Panel("Clock offset", "s", [(now("woad_clock_offset_seconds"), "{{instance}}")]),
     ],
-    "Machines": [
+    "Hosts": [
         Panel(
             "Memory",
             "bytes",
             [(now("woad_memory_used_bytes"), "{{instance}}"), (now("woad_memory_limit_bytes"), "{{instance}}: limit")],
         ),
-        Panel("Free on the disk", "bytes", [(now("woad_disk_free_bytes"), "{{instance}}")]),
-        Panel("Processor", "percentunit", [(rate("process_cpu_seconds_total", "instance"), "{{instance}}")]),
+        Panel("Free disk space", "bytes", [(now("woad_disk_free_bytes"), "{{instance}}")]),
+        Panel("CPU", "percentunit", [(rate("process_cpu_seconds_total", "instance"), "{{instance}}")]),
     ],
     "Messages": [
-        Panel("Waiting", "none", [(now("woad_messages_waiting", "kind"), "{{kind}}")]),
-        Panel("Waiting for somebody to decide", "none", [(now("woad_messages_in_doubt", "kind"), "{{kind}}")]),
+        Panel("Queued", "none", [(now("woad_messages_waiting", "kind"), "{{kind}}")]),
+        Panel("In doubt (needs a decision)", "none", [(now("woad_messages_in_doubt", "kind"), "{{kind}}")]),
         Panel("Attempts", "reqps", [(rate("woad_message_attempts_total", "kind, outcome"), "{{kind}}: {{outcome}}")]),
     ],
-    "What ends": [
+    "Backups and certificates": [
         Panel(
-            "Age of the newest whole backup, and of the last restore drill",
+            "Age of the latest complete backup and restore drill",
             "s",
             [(f"time() - ({now(BACKUP, 'job')} > 0)", "backup"), (f"time() - ({now(DRILL, 'job')} > 0)", "drill")],
         ),
-        Panel("Server certificate", "s", [(f"{now(CERTIFICATE)} - time()", "{{instance}}")]),
-        Panel("Peer certificate", "s", [(now("woad_peer_certificate_expiry_seconds"), "{{instance}}")]),
+        Panel("Server certificate expiry", "s", [(f"{now(CERTIFICATE)} - time()", "{{instance}}")]),
+        Panel("Peer certificate expiry", "s", [(now("woad_peer_certificate_expiry_seconds"), "{{instance}}")]),
     ],
 }
 
@@ -149,7 +149,7 @@ def main(words: list[str]) -> int:
     if words == ["--check"]:
         same = OUT.exists() and OUT.read_text(encoding="utf-8") == text
         if not same:
-            print("deploy/dashboard.json is not what scripts/dashboard.py writes: run it", file=sys.stderr)
+            print("deploy/dashboard.json is out of date: run scripts/dashboard.py", file=sys.stderr)
         return 0 if same else 1
     if words:
         print(__doc__, file=sys.stderr)

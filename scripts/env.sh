@@ -3,6 +3,7 @@
 #
 #   WOAD_CACHE        ${XDG_CACHE_HOME:-$HOME/.cache}/woad unless set
 #   CARGO_TARGET_DIR  $WOAD_CACHE/target unless set
+#   WOAD_RELEASE      1 for release builds, whose RocksDB is fully optimised; that of other builds compiles in half the time
 #   WOAD_ROCKSDB      folder of the RocksDB that scripts/rocksdb.sh compiles, named by its version and all that it is made with
 #   ROCKSDB_LIB_DIR   the same once the library is there, unless set
 
@@ -26,8 +27,9 @@ export PATH="$PATH:$WOAD_CACHE/bin"
 
 locked_version() { sed -n "/^name = \"$1\"\$/{n;s/^version = \"\(.*\)\"/\1/p}" "$root/Cargo.lock"; }
 recipe=$({ c++ --version && cat "$root/scripts/cxx.sh" "$root/scripts/rocksdb.sh"; } 2>/dev/null | cksum | cut -d' ' -f1)
-WOAD_ROCKSDB=$WOAD_CACHE/rocksdb/$(locked_version librocksdb-sys)-$recipe
-export WOAD_ROCKSDB
+if [[ ${WOAD_RELEASE:-} == 1 ]]; then WOAD_ROCKSDB_OPTIMISATION=-O2; else WOAD_ROCKSDB_OPTIMISATION=-Og; fi
+WOAD_ROCKSDB=$WOAD_CACHE/rocksdb/$(locked_version librocksdb-sys)-$recipe$WOAD_ROCKSDB_OPTIMISATION
+export WOAD_ROCKSDB WOAD_ROCKSDB_OPTIMISATION
 if [[ -z ${ROCKSDB_LIB_DIR:-} && -e $WOAD_ROCKSDB/librocksdb.a ]]; then
     export ROCKSDB_LIB_DIR=$WOAD_ROCKSDB ROCKSDB_STATIC=1
     # The linker looks here first, and so links the C++ library in: programs start on systems whose own is older.

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# fuzz.sh [TARGET|all] [SECONDS]: fuzzes one target, or each in turn, for so many seconds (60). Guided by coverage (libFuzzer)
-# where the toolchain can; else with the mutations of the tests, for as long. `fuzz.sh list` names the targets.
+# fuzz.sh [TARGET|all] [SECONDS]: fuzzes one target, or each in turn, for SECONDS (default: 60). Uses libFuzzer if the
+# toolchain supports it, otherwise the tests' unguided mutations. `fuzz.sh list` lists the targets.
 #
-# What finds new code is kept under $WOAD_CACHE/fuzz/TARGET, what breaks an invariant under tests/fuzz/crashes/TARGET, where
-# `make test` finds it. `fuzz.sh keep TARGET` chooses a small corpus out of the former for tests/fuzz/corpus/TARGET.
+# Inputs that reach new code are kept in $WOAD_CACHE/fuzz/TARGET. Inputs that break an invariant go to tests/fuzz/crashes/TARGET,
+# where `make test` runs them. `fuzz.sh keep TARGET` selects a small corpus from the former for tests/fuzz/corpus/TARGET.
 #
-# Neither nightly nor cargo-fuzz is needed: LLVM's pass is asked for by stable options. tests/fuzz/libfuzzer is a folder as
-# cargo-fuzz has it, too.
+# Neither nightly nor cargo-fuzz is needed: stable options enable the LLVM pass. tests/fuzz/libfuzzer also has the layout
+# that cargo-fuzz expects.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh
@@ -25,8 +25,8 @@ instrumented() {
     for option in level=4 inline-8bit-counters pc-table trace-compares; do
         flags+=("-Cllvm-args=-sanitizer-coverage-$option")
     done
-    # With a target named, build scripts and macros are built without. Not --locked: this lock file follows the workspace's
-    # manifests only when somebody fuzzes.
+    # An explicit target keeps the flags away from build scripts and macros. No --locked: this lock file is updated from the
+    # workspace's manifests only when the fuzzer runs.
     RUSTFLAGS="${flags[*]}" CARGO_TARGET_DIR=$build cargo build --quiet --release --target "$host" \
         --manifest-path tests/fuzz/libfuzzer/Cargo.toml
 }
@@ -47,9 +47,9 @@ guided() {
     rmdir --ignore-fail-on-non-empty "tests/fuzz/corpus/$1" "tests/fuzz/crashes/$1"
 }
 
-# Seconds are not what the tests count in: rounds of about a second each.
+# The tests count iterations, not seconds, so run rounds of about one second each.
 unguided() {
-    WOAD_FUZZ_ROUNDS=$seconds WOAD_FUZZ_SEED=$RANDOM cargo test --locked --quiet -p woad-fuzz --test replay -- "$1::holds_for_what_is_made_of_it"
+    WOAD_FUZZ_ROUNDS=$seconds WOAD_FUZZ_SEED=$RANDOM cargo test --locked --quiet -p woad-fuzz --test replay -- "$1::holds_for_mutated_inputs"
 }
 
 case $target in
@@ -63,21 +63,21 @@ case $target in
         rm -rf "$small"
         mkdir -p "$small"
         WOAD_FUZZ_TARGET=$one "$program" -merge=1 -max_len=2048 "$small" "tests/fuzz/corpus/$one" "$kept/$one" >/dev/null 2>&1
-        # The smallest say the most for their size; a handful a target is enough for the tests.
+        # The smallest inputs give the most coverage for their size; a few per target are enough for the tests.
         find "$small" -type f -size -3 -printf '%s %p\n' | sort -n | awk '{print $2}' |
             python3 -c 'import sys; all=sys.stdin.read().split(); n=int(sys.argv[1]); print("\n".join(all[::max(1, -(-len(all)//n))]))' "${3:-8}" |
             while read -r file; do cp "$file" "tests/fuzz/corpus/$one/$(basename "$file" | cut -c1-12)"; done
         exit ;;
     all) ;;
     *)
-        grep -qx "$target" <<<"$list" || { echo "no such target: $target; there are" $list >&2; exit 2; }
+        grep -qx "$target" <<<"$list" || { echo "no such target: $target; available targets:" $list >&2; exit 2; }
         list=$target ;;
 esac
 
 if instrumented; then
     run=guided
 else
-    echo "coverage-guided fuzzing can't be built here (see above): mutations without guidance instead" >&2
+    echo "coverage-guided fuzzing cannot be built here (see above); using unguided mutations instead" >&2
     run=unguided
 fi
 for one in $list; do

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# image.sh OUT: makes the container image woad-….oci.tar in the folder OUT, of the programs that
-# scripts/package.sh has laid out in target/package. It holds them, the libraries they link, and the authorities of the web.
+# image.sh OUT: builds the container image woad-….oci.tar in the directory OUT from the binaries that
+# scripts/package.sh staged in target/package. It contains them, their shared libraries and the public root CAs.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -10,14 +10,14 @@ version=$("$programs/woad" --version)
 version=${version#woad }
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct)}
 command -v buildah >/dev/null || {
-    echo "image.sh: buildah is missing: scripts/setup.sh package installs it, or says how" >&2
+    echo "image.sh: buildah is missing: run scripts/setup.sh package" >&2
     exit 1
 }
 
 root=$(mktemp -d)
 storage=$(mktemp -d)
 build() { buildah --root "$storage/root" --runroot "$storage/run" --storage-driver vfs "$@"; }
-# Whoever is not root needs buildah to delete files that belong to the image's user.
+# A non-root user needs buildah to delete files that belong to the image's user.
 as_owner=()
 (($(id -u) == 0)) || as_owner=(buildah unshare)
 trap '"${as_owner[@]}" rm -rf "$root" "$storage"' EXIT
@@ -25,7 +25,7 @@ trap '"${as_owner[@]}" rm -rf "$root" "$storage"' EXIT
 install -d "$root"/{usr/bin,etc/ssl/certs,etc/woad}
 install -d -m 1777 "$root/tmp"
 install -m 0755 "$programs"/{woad,woadctl} "$root/usr/bin/"
-# Where the programs look for them on this system.
+# Use the paths at which the binaries look for them on this system.
 ldd "$programs/woad" "$programs/woadctl" | grep -oE '/[^ ]+' | grep -v ':$' | sort -u | while read -r library; do
     install -D -m 0755 "$(readlink -f "$library")" "$root$library"
 done

@@ -1,10 +1,9 @@
-"""Finds files of a crate that need each other in a ring: to understand one, somebody has to read them all.
+"""Finds import cycles between the modules of each product crate. `scripts/arrows.py` runs this check.
 
-Files of one module may do so, and those in `KNOWN`, which can only become fewer. A ring is cut by moving what two files
-share, often a constant, a type or a function that only reads, into a third one. `scripts/arrows.py` runs this.
+Cycles within one module are allowed. So are those in `KNOWN`, a list that may only shrink. To cut a cycle, move what
+two files share (often a constant, a type or a read-only function) into a third file.
 
-Names are followed through `use`, also where a `mod.rs` passes them on. Macros and methods are not, so that this is an
-approximation.
+Names are followed through `use` and through re-exports. Macros and methods are not, so the graph is an approximation.
 """
 
 import re
@@ -14,13 +13,125 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import ClassVar
 
-# The crates that are looked at, and their files that still need those of other modules in a ring.
+# The directories of the crates that are checked, as glob patterns.
+CRATES = ("api/*/*", "crates/*", "node", "raft-store", "raft-store/core", "cluster-tools")
+# The files of each crate that are still in a cycle with another module.
 KNOWN: dict[str, set[str]] = {
-    "api/domain/identity": set(),
-    "api/runtime/http": set(),
+    "api/domain/enrolment": {
+        "lifecycle/mod.rs",
+        "lifecycle/next_action.rs",
+    },
+    "api/domain/identity-sources": {
+        "federation/entity_configuration.rs",
+        "mapping.rs",
+        "provider/login_state.rs",
+        "provider/metadata.rs",
+        "saml_sp/feeds.rs",
+        "saml_sp/idps.rs",
+        "saml_sp/service_provider.rs",
+        "saml_sp/validate.rs",
+        "validate.rs",
+    },
+    "api/protocols/admin": {
+        "backups.rs",
+        "call.rs",
+        "lib.rs",
+        "lifecycle.rs",
+        "operations.rs",
+        "users/erasure.rs",
+        "users/mod.rs",
+    },
+    "api/protocols/scim": {
+        "error.rs",
+        "etag.rs",
+        "me.rs",
+        "users/delete.rs",
+        "users/fields.rs",
+        "users/mod.rs",
+        "users/patch.rs",
+        "users/replace.rs",
+        "users/update.rs",
+    },
+    "api/protocols/voms": {
+        "members.rs",
+        "reply/mod.rs",
+    },
+    "api/runtime/connectors": {
+        "connector.rs",
+        "ldap/connection.rs",
+        "ldap/lookup.rs",
+        "ldap/pool.rs",
+        "provider/discovery.rs",
+        "saml_sp/cache.rs",
+        "user_refresh.rs",
+    },
+    "api/web/console": {
+        "users/bulk.rs",
+        "users/bulk_confirm.rs",
+        "users/bulk_run.rs",
+        "users/export.rs",
+        "users/list.rs",
+    },
+    "api/web/pages": {
+        "aup.rs",
+        "device/mod.rs",
+        "login/provider/start.rs",
+        "return_target.rs",
+        "saml/sp/authn_request.rs",
+    },
+    "cluster-tools": {
+        "admin/mod.rs",
+        "admin/subject.rs",
+        "demo/error.rs",
+        "error.rs",
+        "output.rs",
+    },
+    "crates/admission": {
+        "connection_limiter.rs",
+        "connection_table.rs",
+    },
+    "crates/backup": {
+        "age/identity.rs",
+        "age/mod.rs",
+        "age/recipient.rs",
+        "key.rs",
+    },
+    "crates/grid-certificates": {
+        "certificate.rs",
+        "error.rs",
+        "key.rs",
+        "name_constraints.rs",
+        "proxy.rs",
+    },
+    "raft-store": {
+        "agreement/hasher.rs",
+        "machine/digest.rs",
+        "machine/mod.rs",
+        "node/assemble.rs",
+        "node/move_damaged_data.rs",
+        "node/start.rs",
+        "recovery/new_cluster.rs",
+        "recovery/rebuild.rs",
+        "recovery/restore.rs",
+    },
+    "raft-store/core": {
+        "apply.rs",
+        "audit.rs",
+        "backfill.rs",
+        "cluster.rs",
+        "health.rs",
+        "key.rs",
+        "layout.rs",
+        "outcomes.rs",
+        "position.rs",
+        "read.rs",
+        "table.rs",
+        "tx.rs",
+        "view.rs",
+    },
 }
-# Folders whose own folders are modules.
-ROOMS = {"authentication", "clients", "events", "lifecycle", "protocols", "realms", "tokens", "users"}
+# Directories of `woad-identity` that only group modules.
+GROUPS = {"authentication", "clients", "events", "lifecycle", "protocols", "realms", "tokens", "users"}
 
 # A path such as ("client", "Client"), from the crate's root.
 Name = tuple[str, ...]
@@ -56,22 +167,22 @@ class Crate:
         self.files: dict[Name, str] = {}
         self.code: dict[Name, str] = {}
         self.used: dict[Name, list[Name]] = {}
-        self.passed_on: dict[Name, list[Name]] = {}
+        self.reexported: dict[Name, list[Name]] = {}
         for path in sorted(source.rglob("*.rs")):
             within = path.relative_to(source)
             if any(TEST_FILE.search(part) for part in within.parts):
                 continue
             module = within.with_suffix("").parts
-            module = module[:-1] if module[-1] in {"mod", "lib"} else module
+            module = module[:-1] if module[-1] in {"mod", "lib", "main"} else module
             text = re.sub(r"//[^\n]*", "", TEST_MODULE.sub("", path.read_text(encoding="utf-8")))
             trees = [(public, path) for public, tree in USE.findall(text) for path in leaves(tree)]
             self.files[module] = str(within)
             self.code[module] = USE.sub("", text)
             self.used[module] = [path for public, path in trees if not public]
-            self.passed_on[module] = [path for public, path in trees if public]
+            self.reexported[module] = [path for public, path in trees if public]
 
     def from_root(self, module: Name, path: Name) -> Name | None:
-        """A path that stands in `module`, from the root; None: it leads to another crate."""
+        """Resolves a path written in `module` from the crate's root. Returns None for a path into another crate."""
         if path[0] == "crate":
             return path[1:]
         if path[0] == "self":
@@ -86,14 +197,14 @@ class Crate:
         """The module that defines what a path from the root names."""
         end = next(end for end in range(len(name), -1, -1) if name[:end] in self.files)
         module, rest = name[:end], name[end:]
-        for path in [*self.passed_on[module], *self.used[module]] if rest and steps else []:
+        for path in [*self.reexported[module], *self.used[module]] if rest and steps else []:
             target = self.from_root(module, path) if path[-1] == rest[0] else None
             if target and target != name:
                 return self.home(target + rest[1:], steps - 1)
         return module
 
     def needs(self, module: Name) -> set[Name]:
-        """The modules whose definitions a module uses. What a `mod.rs` only passes on, it does not use."""
+        """The modules whose definitions a module uses. A re-export is not a use."""
         names = {path for path in (self.from_root(module, path) for path in self.used[module]) if path}
         code = self.code[module]
         inline = re.findall(r"\b(?:crate|super|self)(?:::\w+)+", code)
@@ -102,14 +213,14 @@ class Crate:
         for name in names:
             home = self.home(name)
             if home and home[-1] == name[-1]:
-                # A module itself: what is taken from it counts.
+                # A module is imported: follow the items that are used from it.
                 found |= {self.home((*home, item)) for item in re.findall(rf"\b{name[-1]}::(\w+)", code)}
             else:
                 found.add(home)
         return found - {module}
 
 
-def rings(needs: dict[Name, set[Name]]) -> Iterator[set[Name]]:
+def find_cycles(needs: dict[Name, set[Name]]) -> Iterator[set[Name]]:
     """Sets of modules that reach each other (Tarjan's algorithm)."""
     number: dict[Name, int] = {}
     lowest: dict[Name, int] = {}
@@ -132,38 +243,46 @@ def rings(needs: dict[Name, set[Name]]) -> Iterator[set[Name]]:
     for module in sorted(needs):
         if module not in number:
             visit(module)
-    yield from (ring for ring in found if len(ring) > 1)
+    yield from (cycle for cycle in found if len(cycle) > 1)
 
 
-def way(needs: dict[Name, set[Name]], start: Name, ring: set[Name]) -> list[Name]:
-    """The shortest way from a module around its ring back to it."""
-    ways = [[start]]
-    for path in ways:
-        for other in sorted(needs[path[-1]] & ring):
+def shortest_cycle(needs: dict[Name, set[Name]], start: Name, cycle: set[Name]) -> list[Name]:
+    """The shortest path from a module back to itself."""
+    paths = [[start]]
+    for path in paths:
+        for other in sorted(needs[path[-1]] & cycle):
             if other == start:
                 return [*path, start]
-            if all(other not in known for known in ways):
-                ways.append([*path, other])
+            if all(other not in known for known in paths):
+                paths.append([*path, other])
     return [start]
 
 
-def check_rings(root: Path, known: dict[str, set[str]] | None = None) -> Iterator[str]:
-    """Yields a sentence for each file that has come into a ring, and for each in `KNOWN` that has left it."""
-    for folder, still in (KNOWN if known is None else known).items():
+def top_module(path: Name) -> Name:
+    """The module within which the file at `path` may be in a cycle."""
+    if path[:2] == ("protocols", "oauth"):
+        return path[:3]
+    return path[:2] if path and path[0] in GROUPS else path[:1]
+
+
+def check_cycles(root: Path, known: dict[str, set[str]] | None = None) -> Iterator[str]:
+    """Yields an error for each file that is newly in a cycle, and for each file in `KNOWN` that no longer is."""
+    for folder in sorted(str(path.relative_to(root)) for pattern in CRATES for path in root.glob(pattern)):
+        still = (KNOWN if known is None else known).get(folder, set())
         crate = Crate(root / folder / "src")
-        # The list of all tables names every table, and each takes its id from there.
+        # The table registry imports every table, and each table takes its ID from the registry.
         needs = {module: crate.needs(module) - {("tables",)} for module in crate.files if module != ("tables",)}
-        across = [ring for ring in rings(needs) if len({path[: 3 if path[:2] == ("protocols", "oauth") else 2 if path[0] in ROOMS else 1] for path in ring}) > 1]
-        there = {crate.files[module]: (module, ring) for ring in across for module in ring}
-        for file in sorted(there.keys() - still):
-            module, ring = there[file]
-            round_trip = " -> ".join(crate.files[step] for step in way(needs, module, ring))
-            yield f"{folder}/src: a ring of files: {round_trip}. Move what they share into a file of its own"
-        for file in sorted(still - there.keys()):
-            yield f"scripts/rings.py: {folder}/src/{file} is in no ring any more: take it out of KNOWN"
+        across = [cycle for cycle in find_cycles(needs) if len({top_module(path) for path in cycle}) > 1]
+        cyclic = {crate.files[module]: (module, cycle) for cycle in across for module in cycle}
+        for file in sorted(cyclic.keys() - still):
+            module, cycle = cyclic[file]
+            round_trip = " -> ".join(crate.files[step] for step in shortest_cycle(needs, module, cycle))
+            yield f"{folder}/src: import cycle: {round_trip}. Move what they share into a file of its own"
+        for file in sorted(still - cyclic.keys()):
+            yield f"scripts/import_cycles.py: {folder}/src/{file} is no longer in a cycle: remove it from KNOWN"
 
 
-class RingTests(unittest.TestCase):
+class CycleTests(unittest.TestCase):
     """Run by `scripts/arrows.py --self-test`."""
 
     FILES: ClassVar[dict[str, str]] = {
@@ -175,25 +294,25 @@ class RingTests(unittest.TestCase):
         "c.rs": "pub struct C;\n#[cfg(test)]\nmod tests {\n    use crate::b;\n    fn f() { b::used() }\n}\n",
     }
 
-    def faults(self, still: set[str], **changed: str) -> list[str]:
-        """What is said of these files."""
+    def errors(self, still: set[str], **changed: str) -> list[str]:
+        """Returns the errors for these files."""
         with tempfile.TemporaryDirectory() as root:
             files = self.FILES | {name.replace("_rs", ".rs"): text for name, text in changed.items()}
             for name, text in files.items():
-                path = Path(root, "api/x/src", name)
+                path = Path(root, "crates/x/src", name)
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_text(text, encoding="utf-8")
-            return list(check_rings(Path(root), {"api/x": still}))
+            return list(check_cycles(Path(root), {"crates/x": still}))
 
-    def test_a_ring_across_modules_is_told_with_its_way(self) -> None:
-        """The files of `a` need each other, which is no matter, and `b`, which needs them."""
-        faults = self.faults(set())
-        self.assertEqual(len(faults), 3, faults)
-        self.assertIn("b.rs -> a/one.rs -> b.rs", faults[2])
+    def test_cycle_across_modules_is_reported_with_its_path(self) -> None:
+        """The files of `a` import each other, which is allowed, and `b`, which imports them."""
+        errors = self.errors(set())
+        self.assertEqual(len(errors), 3, errors)
+        self.assertIn("b.rs -> a/one.rs -> b.rs", errors[2])
 
-    def test_known_rings_pass_and_can_only_shrink(self) -> None:
-        """A file that left a ring has to leave the list."""
+    def test_known_cycles_pass_and_can_only_shrink(self) -> None:
+        """A file that left a cycle must leave the list."""
         known = {"a/one.rs", "a/two.rs", "b.rs"}
-        self.assertEqual(self.faults(known), [])
-        self.assertEqual(len(self.faults(known, b_rs="pub fn used() {}\n")), 3)
-        self.assertEqual(self.faults(set(), b_rs="pub fn used() {}\n"), [])
+        self.assertEqual(self.errors(known), [])
+        self.assertEqual(len(self.errors(known, b_rs="pub fn used() {}\n")), 3)
+        self.assertEqual(self.errors(set(), b_rs="pub fn used() {}\n"), [])

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# libstdcxx.sh FOLDER: puts the C++ library there as libstdc++.a, in a form that lets programs start on EL 9 and Debian 12
-# alike. Linked in, that of a newer system takes its random numbers from arc4random, which only glibc 2.36 and later have; so
-# the archive gets a function of that name, which asks the kernel.
+# libstdcxx.sh DIR: writes a libstdc++.a to DIR with which the binaries start on both EL 9 and Debian 12. The C++ library
+# of a newer system gets random numbers from arc4random, which exists only in glibc 2.36 and later, so this script adds
+# a function of that name, which calls the kernel, to the archive.
 set -euo pipefail
 
 library=$(c++ -print-file-name=libstdc++.a)
-# Without the archive (libstdc++-static on some systems) programs use the system's own, as usual.
+# Without the archive (libstdc++-static on some systems), the binaries use the system's library.
 [[ $library == /* ]] || exit 0
 
 work=$(mktemp -d "$1/libstdcxx.XXXXXX")

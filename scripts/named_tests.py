@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-PAGES = ("docs/security-model.md", "docs/security-tests.md", "docs/standards.md")
+PAGES = ("docs/reference/security-model.md", "docs/internals/security-tests.md", "docs/reference/standards.md")
 # The last cell of a row, in a table whose last column is headed "tests".
 TABLE = re.compile(r"^\|.*\| tests \|\n((?:\|.*\n)+)", re.MULTILINE)
 NAME = re.compile(r"`([a-z0-9_]+)`")

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# package.sh OUT [release|debug]: makes woad_….deb and woad-….rpm in the folder OUT, of the programs woad and woadctl that were
-# built with that profile. Both packages hold the same files. It does nothing where OUT has packages of these very programs.
+# package.sh OUT [release|debug]: builds woad_….deb and woad-….rpm in the directory OUT from the woad and woadctl binaries
+# of that profile. Both packages contain the same files. Does nothing if OUT already has packages of the same binaries.
 #
-#   WOAD_VERSION           the packages' version; the programs have to be built with the same (default: Cargo.toml's)
-#   WOAD_PACKAGE_REVISION  tells packages of one version apart (default: 1)
-#   WOAD_PACKAGE_FAST      if set, packages are larger, lack the names of functions, and are made and unpacked sooner, as for tests
-#   SOURCE_DATE_EPOCH      the time of all files (default: that of the last commit)
+#   WOAD_VERSION           the package version; the binaries must be built with the same value (default: from Cargo.toml)
+#   WOAD_PACKAGE_REVISION  distinguishes packages of the same version (default: 1)
+#   WOAD_PACKAGE_FAST      if set, packages are larger and have no symbols, but build and unpack faster (for tests)
+#   SOURCE_DATE_EPOCH      the modification time of all files (default: the time of the last commit)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh
@@ -31,14 +31,14 @@ die() {
     exit 1
 }
 
-[[ $("$built/woad" --version) == "woad $version" ]] || die "$built/woad is of another version than $version: build it with WOAD_VERSION=$version"
+[[ $("$built/woad" --version) == "woad $version" ]] || die "$built/woad is not version $version: build it with WOAD_VERSION=$version"
 
-# ---- the files, as they will lie on a host --------------------------------------------------------------------------------
+# ---- stage the files as they are installed on a host -----------------------------------------------------------------
 
 root=target/package
 rm -rf "$root"
 install -d "$root"/{bin,units,man,doc,needrestart} "$root"/completions/{bash,zsh,fish}
-# Names of functions stay, for backtraces.
+# Keep function names for backtraces.
 strip=--strip-debug
 [[ -z ${WOAD_PACKAGE_FAST:-} ]] || strip=--strip-all
 for name in woad woadctl; do
@@ -57,17 +57,17 @@ for example in deploy/nginx*.conf deploy/haproxy*.cfg; do
 done
 find "$root" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
 
-# ---- they start on EL 9 and Debian 12 alike -------------------------------------------------------------------------------
+# ---- check that the binaries start on EL 9 and Debian 12 -------------------------------------------------------------
 
 for name in woad woadctl; do
     needed=$(objdump -T "$root/bin/$name")
-    ! grep -q 'GLIBCXX_' <<<"$needed" || die "$name needs the build machine's libstdc++, which has to be linked in (scripts/env.sh)"
+    ! grep -q 'GLIBCXX_' <<<"$needed" || die "$name needs the build machine's libstdc++, which must be linked statically (scripts/env.sh)"
     newest=$(grep -oE 'GLIBC_[0-9.]+' <<<"$needed" | sort -Vu | tail -n 1)
     [[ $(printf '%s\n' "$newest" GLIBC_2.34 | sort -V | tail -n 1) == GLIBC_2.34 ]] ||
         die "$name needs $newest, which EL 9 does not have: build it on Debian 12 or an older system"
 done
 
-# ---- the packages ---------------------------------------------------------------------------------------------------------
+# ---- build the packages ----------------------------------------------------------------------------------------------
 
 "$tools/cargo-deb" --quiet --package woad --no-build --no-strip ${WOAD_PACKAGE_FAST:+--fast --compress-type gz --compress-system} \
     --deb-version "$version-$revision" --output "$out/woad_$version-${revision}_$(dpkg --print-architecture).deb"

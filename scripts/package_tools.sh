@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# package_tools.sh [TOOL…]: installs what makes packages into the cache, each at the version named here, and prints the folder
-# of the programs. That takes some minutes, once for a machine.
+# package_tools.sh [TOOL…]: installs the pinned versions of the packaging tools into the cache and prints the directory
+# of their binaries. The first run on a machine takes a few minutes.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh
@@ -14,7 +14,7 @@ for tool in "$@"; do
     if [[ -x $tools/bin/$tool && -e $tools/$tool-$version ]]; then
         continue
     fi
-    echo "installing $tool $version, once for this machine" >&2
+    echo "installing $tool $version (once per machine)" >&2
     # Outside the checkout, whose flags are for Woad.
     (cd "$WOAD_CACHE" && CARGO_TARGET_DIR="$tools/target" cargo install --quiet --locked --root "$tools" "$tool@$version" >&2)
     touch "$tools/$tool-$version"

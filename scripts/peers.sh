@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Prints the path of a folder with what the bench measures Woad beside: oidc-provider.mjs with its packages, etcd, age, voms-server with MariaDB. Made once
-# for each content of benches/peers and of this script, and each Node version, in the cache folder; nothing is installed.
-# What can't be had (no npm, no apt-get) is left out, and the bench says so.
+# Prints the path of a directory with the benchmark's baselines: oidc-provider.mjs and its packages, etcd, age, voms-server and
+# MariaDB. It is created in the cache once per version of benches/peers, this script and Node; nothing is installed.
+# Unavailable baselines (no npm, no apt-get) are skipped, and the benchmark reports that.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh
@@ -23,7 +23,7 @@ if [[ ! -e $folder/complete ]]; then
             if command -v etcd >/dev/null 2>&1; then
                 ln -s "$(command -v etcd)" "$folder/etcd"
             elif command -v apt-get >/dev/null 2>&1; then
-                # Debian's package would start a service when it is installed; only its program is wanted.
+                # Installing Debian's package would start a service; only its binary is needed.
                 (cd "$folder/deb" && { apt-get download -qq -o APT::Sandbox::User=root etcd-server || { apt-get update -qq && apt-get download -qq -o APT::Sandbox::User=root etcd-server; }; })
                 dpkg --extract "$folder"/deb/etcd-server_*.deb "$folder/deb"
                 mv "$folder/deb/usr/bin/etcd" "$folder/etcd"
@@ -38,7 +38,7 @@ if [[ ! -e $folder/complete ]]; then
                 fi
             done
             if command -v apt-get >/dev/null 2>&1; then
-                # With the libraries that this machine lacks.
+                # Include the libraries that this machine lacks.
                 wanted=$(apt-get --simulate install --no-install-recommends voms-server voms-mysql-plugin mariadb-server-core \
                     mariadb-client-core | awk '/^Inst/ {print $2}')
                 # shellcheck disable=SC2086

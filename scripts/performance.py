@@ -22,7 +22,12 @@ Row = dict[str, Any]
 
 ROOT = Path(__file__).resolve().parent.parent
 DOCS = ROOT / "docs"
-PAGES = [ROOT / "README.md", DOCS / "measurements.md", DOCS / "performance.md", DOCS / "sizing.md"]
+PAGES = [
+    ROOT / "README.md",
+    DOCS / "internals/measurements.md",
+    DOCS / "reference/performance.md",
+    DOCS / "operate/sizing.md",
+]
 TABLE = re.compile(r"(<!-- table: (?P<name>[\w.-]+) -->\n).*?(<!-- end -->)", re.DOTALL)
 FIGURE = re.compile(r"(<!-- figure: (?P<name>[^>]+) -->).*?(<!-- -->)")
 # Of two runs of the bench: more is no agreement.

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""The table of products in docs/identity-managers.md. A cell names a kind of test only if that test has passed.
+"""The table of products in docs/administer/identity-sources.md.
+
+A cell names a kind of test only if that test has passed.
 
 providers.py filter         the tests, as cargo-nextest's -E takes them
 providers.py write REPORT   writes the table from their JUnit report, and fails if one of them did not pass
@@ -11,7 +13,7 @@ from pathlib import Path
 from typing import NamedTuple
 from xml.etree import ElementTree
 
-PAGE = Path(__file__).resolve().parent.parent / "docs/identity-managers.md"
+PAGE = Path(__file__).resolve().parent.parent / "docs/administer/identity-sources.md"
 TABLE = re.compile(r"(?<=<!-- providers -->\n).*(?=<!-- end of providers -->)", re.DOTALL)
 PROTOCOLS = ("LDAP", "OpenID Connect", "SCIM")
 UNTESTED = "by specification"
@@ -24,8 +26,8 @@ class Evidence(NamedTuple):
     test: str
 
 
-REAL = Evidence("**real server**", "people_of_slapd_active_directory_and_another_woad_sign_in_with_chromium")
-REQUESTS = Evidence("its requests", "each_service_does_the_same_at_an_identity_managers_address")
+REAL = Evidence("**real server**", "users_of_slapd_active_directory_and_another_woad_sign_in_with_chromium")
+REQUESTS = Evidence("its requests", "each_service_also_works_on_an_identity_source_endpoint")
 NONE = Evidence(UNTESTED, "")
 
 
@@ -38,14 +40,14 @@ PRODUCTS: dict[str, tuple[Evidence | None, Evidence | None, Evidence | None]] = 
     "Active Directory": (REAL, None, None),
     "AD FS": (None, NONE, None),
     "Amazon Cognito": (None, NONE, None),
-    "Apple": (None, mock("apple_and_providers_that_want_a_key_get_what_it_has_signed"), None),
+    "Apple": (None, mock("apple_and_private_key_jwt_providers_receive_a_signed_client_credential"), None),
     "Centrify": (NONE, NONE, None),
     "CILogon, EGI Check-in, GitLab, Google, ORCID": (None, NONE, None),
-    "Entra ID": (None, mock("of_microsofts_tenants_only_the_listed_ones_come_in"), REQUESTS),
-    "GitHub (OAuth 2)": (None, mock("github_has_no_id_token_and_names_people_by_a_number"), None),
+    "Entra ID": (None, mock("only_listed_microsoft_tenants_can_sign_in"), REQUESTS),
+    "GitHub (OAuth 2)": (None, mock("github_has_no_id_token_and_identifies_users_by_number"), None),
     "JumpCloud": (NONE, NONE, REQUESTS),
-    "Keycloak": (None, mock("absent_groups_mean_what_is_set_and_too_many_are_said"), None),
-    "Okta": (NONE, mock("whom_scim_deactivates_in_any_spelling_has_no_token_at_any_node"), REQUESTS),
+    "Keycloak": (None, mock("missing_groups_claim_is_handled_as_configured_and_overage_is_reported"), None),
+    "Okta": (NONE, mock("user_deactivated_by_scim_in_any_syntax_has_no_active_token_on_any_node"), REQUESTS),
     "OneLogin": (NONE, NONE, REQUESTS),
     "OpenLDAP": (REAL, None, None),
     "Oracle Access Manager": (None, NONE, NONE),

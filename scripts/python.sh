@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# python.sh [FILE]: prints the path of a Python that has what the file names (tests/requirements.txt). The virtual environment is
-# made once for each content of that file and each Python version, in the cache folder.
+# python.sh [FILE]: prints the path of a Python with the packages listed in FILE (default: tests/requirements.txt). The
+# virtual environment is created in the cache, once per version of that file and of Python.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh
@@ -12,7 +12,7 @@ venv=$WOAD_CACHE/python-$key
 if [[ ! -e $venv/complete ]]; then
     {
         exec 9>"$WOAD_CACHE/python.lock"
-        flock 9 # two test runs may start at once
+        flock 9 # two test runs may start concurrently
         if [[ ! -e $venv/complete ]]; then
             rm -rf "$venv"
             python3 -m venv "$venv"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# ruff (lint and format) and mypy on the Python files that ruff.toml does not leave out.
+# Runs ruff (lint and format) and mypy on the Python files that ruff.toml does not exclude.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh

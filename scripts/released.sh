@@ -3,11 +3,12 @@
 # released.sh --bench COMMIT: builds what the bench measures, its node and its store alone, in release mode; prints their folder.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+[[ $1 != --bench ]] || export WOAD_RELEASE=1
 # shellcheck source=scripts/env.sh
 . scripts/env.sh
 
 # With the examples, cargo selects the features of the Makefile's development builds.
-profile=debug programs=(woad) build=(--workspace --examples --bin woad)
+profile=debug programs=(woad) build=(--profile test --workspace --examples --bin woad)
 if [[ $1 == --bench ]]; then
     shift
     profile=release programs=(woad woad-bench-store)

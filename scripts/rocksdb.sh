@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compiles the RocksDB of the crate librocksdb-sys to $WOAD_ROCKSDB/librocksdb.a, which env.sh hands to cargo. The crate
-# compiles 343 files, each of which parses the same headers; here some sixteen files include them all, in the crate's order and
-# with its flags, and take a third of the processor time.
+# compiles 343 files, each of which parses the same headers; here eight files include them all, in the crate's order and
+# with its flags, and take a fraction of the processor time.
 #
 # Where that fails it says so and exits 0 too: `cargo build` then compiles RocksDB the crate's way.
 set -euo pipefail
@@ -24,6 +24,10 @@ exec 9>"$WOAD_ROCKSDB/lock"
 flock 9 # two checkouts may be set up at once
 made && exit 0
 
+# GCC cannot satisfy the forced inlining of xxHash at -Og.
+inlining=()
+[[ $WOAD_ROCKSDB_OPTIMISATION != -Og ]] || inlining=(-DXXH_NO_INLINE_HINTS=1)
+
 units=$WOAD_ROCKSDB/units
 compile() {
     local sources lz4 files total
@@ -36,7 +40,7 @@ compile() {
         $2 != "total" { size[++count] = $1; path[count] = $2; all += $1 }
         END {
             for (i = 1; i <= count; i++) {
-                printf "#include \"%s\"\n", path[i] > sprintf("%s/%02d.cc", units, int(16 * before / all))
+                printf "#include \"%s\"\n", path[i] > sprintf("%s/%02d.cc", units, int(8 * before / all))
                 before += size[i]
             }
         }'
@@ -46,8 +50,8 @@ compile() {
         source=$1 units=$2 total=$3 && shift 3
         "$@" -c "$source" -o "$units/$(basename "$source" .cc).o"
         echo "setup: RocksDB, $(find "$units" -name "*.o" | wc -l) of $total parts compiled" >&2' bash {} "$units" "$total" \
-        scripts/cxx.sh -O2 -ffunction-sections -fdata-sections -fPIC -std=c++20 -w -include cstdint \
-        -DLZ4=1 -DNDEBUG=1 -DHAVE_ALIGNED_NEW -DHAVE_UINT128_EXTENSION -DOS_LINUX -DROCKSDB_PLATFORM_POSIX \
+        scripts/cxx.sh "$WOAD_ROCKSDB_OPTIMISATION" -ffunction-sections -fdata-sections -fPIC -std=c++20 -w -include cstdint \
+        "${inlining[@]}" -DLZ4=1 -DNDEBUG=1 -DHAVE_ALIGNED_NEW -DHAVE_UINT128_EXTENSION -DOS_LINUX -DROCKSDB_PLATFORM_POSIX \
         -DROCKSDB_LIB_IO_POSIX -DROCKSDB_SCHED_GETCPU_PRESENT -DROCKSDB_AUXV_GETAUXVAL_PRESENT \
         -DROCKSDB_FALLOCATE_PRESENT -DROCKSDB_RANGESYNC_PRESENT \
         -I"$sources/rocksdb/include" -I"$sources/rocksdb" -I"$sources/rocksdb/third-party/gtest-1.8.1/fused-src" \
@@ -55,7 +59,7 @@ compile() {
     ar crs "$units/librocksdb.a" "$units"/*.o && mv "$units/librocksdb.a" "$WOAD_ROCKSDB/librocksdb.a"
 }
 
-say "compiling RocksDB, once for this machine: some four minutes on two cores"
+say "compiling RocksDB, once for this machine; this takes a few minutes"
 if ! compile; then
     say "RocksDB could not be compiled in parts; cargo compiles it file by file instead, which takes three times as long"
     touch "$WOAD_ROCKSDB/failed"

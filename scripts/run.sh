@@ -3,6 +3,7 @@
 # time it prints. A step that has others within it lists at its end what each of them took.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+[[ " $* " != *" --release "* ]] || export WOAD_RELEASE=1
 # shellcheck source=scripts/env.sh
 . scripts/env.sh
 

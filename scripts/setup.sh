@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# setup.sh [build|package|bench|test|verify]: makes a machine with Rust and gcc ready, and is silent and quick when it is. As
-# root on a Debian-like system it installs what is missing; elsewhere it prints the one command to run and exits 1.
+# setup.sh [build|package|bench|test|verify]: prepares a machine that has Rust and gcc; silent and fast if it is ready. As
+# root on a Debian-like system it installs missing packages; elsewhere it prints the command to run and exits with 1.
 #
-#   build   what `cargo build` needs: C++ compiler, libclang (bindgen reads RocksDB's header), RocksDB (scripts/rocksdb.sh)
-#   package and what packages and the container image are made with: buildah, jq, the authorities of the web
-#   bench   and what Woad is measured beside, and slowed down with: Node with npm, zstd, strace, slapd
-#   test    all of these, and what the whole-system tests look at Woad with: Prometheus, Python with venv, curl, Chromium,
-#           Apache's program with mod_auth_openidc, nginx and HAProxy (the tests start them with configurations of their own; no
-#           service is set up), rpm and Ansible, age, the grid's clients of VOMS, oidc-agent, XRootD, Samba,
-#           xmlsec1, SimpleSAMLphp, LemonLDAP::NG, mod_auth_mellon, mod_shib; and what the
-#           fault lab breaks it with: iproute2, nftables, e2fsprogs, libfaketime
-#   verify  and rustfmt, clippy
+#   build   for `cargo build`: C++ compiler, libclang (bindgen reads RocksDB's header), RocksDB (scripts/rocksdb.sh)
+#   package adds the tools for packages and the container image: buildah, jq, the public root CAs
+#   bench   adds the tools for benchmark baselines and injected delays: Node with npm, zstd, strace, slapd
+#   test    all of these, plus the tools of the system tests: Prometheus, Python with venv, curl, Chromium,
+#           Apache with mod_auth_openidc, nginx and HAProxy (the tests start them with their own configurations; no
+#           service is set up), rpm and Ansible, age, the VOMS clients, oidc-agent, XRootD, Samba,
+#           xmlsec1, SimpleSAMLphp, LemonLDAP::NG, mod_auth_mellon, mod_shib; and the tools of the
+#           fault lab: iproute2, nftables, e2fsprogs, libfaketime
+#   verify  adds rustfmt and clippy
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh
@@ -24,10 +24,10 @@ esac
 
 say() { printf 'setup: %s\n' "$*" >&2; }
 have() { command -v "$1" >/dev/null 2>&1; }
-# Whether the level is one of these, or has all that they have.
+# Succeeds if the level is one of the given levels or includes one.
 wants() { [[ $level == test || $level == verify || " $* " == *" $level "* ]]; }
 
-# ---- what is missing ----------------------------------------------------------------------------------------------------
+# ---- find missing packages -------------------------------------------------------------------------------------------
 
 have_libclang() {
     [[ -z ${LIBCLANG_PATH:-} ]] || return 0
@@ -52,7 +52,7 @@ python_ready() { python3 -c 'import ensurepip, venv, sys; sys.exit(sys.version_i
 
 # playwright-core wants Node 20.
 node_ready() { have npm && node -e 'process.exit(parseInt(process.version.slice(1)) < 20 ? 1 : 0)' 2>/dev/null; }
-# Programs for root are not on everybody's path.
+# System binaries are not on every user's PATH.
 have_tool() { have "$1" || [[ -x /usr/sbin/$1 || -x /sbin/$1 ]]; }
 have_openidc() {
     compgen -G '/usr/lib*/apache2/modules/mod_auth_openidc.so' >/dev/null ||
@@ -64,11 +64,11 @@ have gcc || missing+=(gcc)
 have g++ || missing+=(g++)
 have make || missing+=(make)
 { have_libclang && have_clang_headers; } || missing+=(libclang-dev)
-# The guides, whose command blocks are tests, use curl and jq. The gate's own scripts run on Python too.
+# The guides, whose command blocks are tests, use curl and jq. The gate's scripts also need Python.
 if wants test && ! have curl; then missing+=(curl); fi
 if wants package && ! have jq; then missing+=(jq); fi
 if { wants test || wants package; } && ! python_ready; then missing+=(python3-venv); fi
-# Browsers and relying parties: where there is no apt-get to bring them, the tests that need them are listed as not exercised.
+# Browsers and relying parties. Without apt-get to install them, the tests that need them are listed as not exercised.
 clients=()
 if wants bench; then
     node_ready || clients+=(nodejs npm)
@@ -90,32 +90,32 @@ if wants test; then
     have_tool nginx || clients+=(nginx)
     compgen -G '/usr/lib*/nginx/modules/ngx_stream_module.so' >/dev/null || clients+=(libnginx-mod-stream)
     have_tool haproxy || clients+=(haproxy)
-    # What people at grid sites have.
+    # Clients used at grid sites.
     have voms-proxy-init2 || clients+=(voms-clients)
     have voms-proxy-init3 || clients+=(voms-clients-java)
     have arcproxy || clients+=(nordugrid-arc-client)
     have oidc-gen || clients+=(oidc-agent-cli)
     have xrootd || clients+=(xrootd-server xrootd-server-plugins)
     compgen -G '/usr/lib*/*/libXrdAccSciTokens-5.so' >/dev/null || clients+=(xrootd-scitokens-plugins)
-    # What packages and images are made and installed with.
+    # Tools that build and install packages and images.
     have rpm || clients+=(rpm)
     [[ -x /lib/systemd/systemd || -x /usr/lib/systemd/systemd ]] || clients+=(systemd)
     have buildah || clients+=(buildah)
     have ansible-playbook || clients+=(ansible-core)
-    # The mail server that the outbox is tried with.
+    # The SMTP server for the outbox tests.
     have_tool exim4 || clients+=(exim4-daemon-light)
     # Active Directory.
     [[ -d /usr/share/samba/setup ]] && have_tool samba || clients+=(samba-ad-dc samba-ad-provision samba-dsdb-modules samba-vfs-modules)
-    # SAML as others write it, and two identity providers.
+    # An independent SAML implementation, and two identity providers.
     have xmlsec1 || clients+=(xmlsec1)
     have gpg && have gpg-agent || clients+=(gpg gpg-agent)
     [[ -d /usr/share/simplesamlphp/www ]] || clients+=(simplesamlphp php-cli php-xml php-mbstring)
     [[ -d /usr/share/lemonldap-ng/portal ]] || clients+=(liblemonldap-ng-portal-perl liblasso-perl libxml-simple-perl libio-string-perl)
     [[ -e /usr/lib/apache2/modules/mod_auth_mellon.so ]] || clients+=(libapache2-mod-auth-mellon)
     [[ -e /usr/lib/apache2/modules/mod_shib.so ]] || clients+=(libapache2-mod-shib)
-    # What opens a backup without Woad.
+    # Decrypts a backup without Woad.
     have age || clients+=(age)
-    # The fault lab's: namespaces, packet filter, disks, system calls, clocks.
+    # For the fault lab: namespaces, packet filter, disks, system calls, clocks.
     have_tool ip || clients+=(iproute2)
     have_tool nft || clients+=(nftables)
     have_tool mkfs.ext4 || clients+=(e2fsprogs)
@@ -124,13 +124,13 @@ fi
 if have apt-get; then
     missing+=("${clients[@]}")
 elif ((${#clients[@]})); then
-    say "not found: ${clients[*]} (Debian's names); what uses them is left out, and named there"
+    say "not found: ${clients[*]} (Debian package names); anything that needs them is skipped and reported"
     [[ ${WOAD_REQUIRE_ALL:-} != 1 ]] || exit 1
 fi
 lacks_promtool=false
 if wants test && ! { have promtool && have prometheus; }; then lacks_promtool=true; fi
 
-# ---- Rust: never installed from here, but asked for early ---------------------------------------------------------------
+# ---- Rust: checked early, but never installed by this script ---------------------------------------------------------
 
 rust_version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml | head -n 1)
 if ! have cargo; then
@@ -152,7 +152,7 @@ if [[ $level == verify ]] && ! { have cargo-fmt && have cargo-clippy && cargo fm
     fi
 fi
 
-# ---- Prometheus and promtool: taken out of their package, because installing that would start a server ------------------
+# ---- Prometheus and promtool: extracted from their package, because installing it would start a server ---------------
 
 fetch_promtool() {
     have apt-get && have dpkg-deb || return 1
@@ -169,10 +169,10 @@ fetch_promtool() {
     "$WOAD_CACHE/bin/promtool" --version >/dev/null 2>&1
 }
 
-# ---- install, or say how ------------------------------------------------------------------------------------------------
+# ---- install the packages, or print the command ----------------------------------------------------------------------
 
 apt() { DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 "$@" </dev/null >&2; }
-# Installs packages and starts none of their services, now or with the machine: port 80 may be somebody else's.
+# Installs packages without starting their services, now or at boot: port 80 may already be in use.
 install_quietly() ( # packages
     policy=/usr/sbin/policy-rc.d
     if [[ ! -e $policy ]]; then
@@ -227,7 +227,7 @@ if have apt-get && (($(id -u) == 0)); then
     if $lacks_promtool; then
         say "fetching Prometheus"
         fetch_promtool || { apt_update && fetch_promtool; } || {
-            say "Prometheus cannot be had: the package prometheus is not in this machine's package lists"
+            say "Prometheus is unavailable: the package prometheus is not in this machine's package lists"
             exit 1
         }
     fi

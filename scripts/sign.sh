@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# sign.sh OUT: signs each file in the folder OUT as FILE.asc, with the secret OpenPGP key in the file that WOAD_SIGNING_KEY names.
-# WOAD_SIGNING_PASSPHRASE names a file with its passphrase, if it has one. Without a key nothing is signed.
+# sign.sh OUT: signs each file in the directory OUT as FILE.asc, with the secret OpenPGP key in the file WOAD_SIGNING_KEY.
+# WOAD_SIGNING_PASSPHRASE is the path of a file with the key's passphrase, if any. Without a key, nothing is signed.
 set -euo pipefail
 
 out=$1
 rm -f "$out"/*.asc
 if [[ -z ${WOAD_SIGNING_KEY:-} ]]; then
-    echo "sign.sh: nothing is signed: WOAD_SIGNING_KEY names no key" >&2
+    echo "sign.sh: nothing is signed: WOAD_SIGNING_KEY is not set" >&2
     exit 0
 fi
 GNUPGHOME=$(mktemp -d)

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# test.sh [ARGS for the runner]: the tests of all crates with cargo-nextest (scripts/nextest.sh), or with cargo test where it
-# can't be installed; and in the environment what whole-system tests look for:
+# test.sh [ARGS for the runner]: runs the tests of all crates with cargo-nextest (scripts/nextest.sh), or with cargo test
+# if it cannot be installed. Sets the environment variables that the system tests read:
 #
-#   WOAD_BIN_DIR       folder of the programs under test (woad, woadctl), development profile
+#   WOAD_BIN_DIR       directory of the binaries under test (woad, woadctl), development profile
 #   WOAD_PYTHON        Python with tests/requirements.txt
-#   WOAD_NODE_MODULES  packages of tests/web, where there is Node with npm
-#   WOAD_ARTIFACTS     folder for what tests leave to be looked at (screenshots)
+#   WOAD_NODE_MODULES  packages of tests/web, if Node and npm are installed
+#   WOAD_ARTIFACTS     directory for test artifacts (screenshots)
 #
-# WOAD_FULL=1 gives tests their full size (make test-full).
+# WOAD_FULL=1 runs the tests at full size (make test-full).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh
@@ -23,16 +23,16 @@ fi
 export WOAD_ARTIFACTS="${WOAD_ARTIFACTS:-$WOAD_CACHE/artifacts}"
 mkdir -p "$WOAD_ARTIFACTS"
 
-# Nodes refuse writes when less than 4 GiB are free, and the tests that run at the same time take two more.
+# Nodes reject writes when less than 4 GiB is free, and concurrent tests use another 2 GiB.
 free=$(($(stat --file-system --format '%a * %S' "${TMPDIR:-/tmp}") >> 30))
 if ((free < 6)); then
-    echo "test.sh: $free GiB are free in ${TMPDIR:-/tmp}, and the tests' nodes need 6. Name another disk in TMPDIR, or make room:" >&2
+    echo "test.sh: $free GiB are free in ${TMPDIR:-/tmp}, and the tests' nodes need 6. Set TMPDIR to another disk, or free some space:" >&2
     du -sh "$CARGO_TARGET_DIR"/*/ >&2
     exit 1
 fi
 
 if scripts/nextest.sh; then
-    # Four places for each processor: .config/nextest.toml says how many of them a test takes.
+    # Four slots per CPU: .config/nextest.toml sets how many slots each test takes.
     status=0
     before=$(head -n 1 /proc/stat)
     cargo nextest run --locked --workspace --no-tests=pass --test-threads $((4 * $(nproc))) "$@" || status=$?

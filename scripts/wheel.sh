@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# wheel.sh OUT: builds the Python package woad-verify into the folder OUT.
+# wheel.sh OUT: builds the Python package woad-verify in the directory OUT.
 set -euo pipefail
 out=$(mkdir -p "$1" && cd "$1" && pwd)
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
