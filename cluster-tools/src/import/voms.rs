@@ -150,7 +150,7 @@ fn add_groups(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
         }
         match parse_typed(group) {
             Ok(group) => {
-                plan.add_at_depth(fqan.matches('/').count(), row_ref, group_key(&fqan), ImportRecordKind::Group(group))
+                plan.add_at_depth(fqan.matches('/').count(), row_ref, group_key(&fqan), ImportRecordKind::Group(group));
             }
             Err(reason) => plan.reject(row_ref, reason),
         }

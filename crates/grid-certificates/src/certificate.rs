@@ -159,18 +159,18 @@ impl Certificate {
             }
             ParsedExtension::IssuerAlternativeName(_) => self.has_alternative_names = true,
             ParsedExtension::NameConstraints(constraints) => {
-                self.constraints = Some(SubtreeConstraints::new(constraints))
+                self.constraints = Some(SubtreeConstraints::new(constraints));
             }
             _ => match id {
                 PROXY_CERT_INFO => self.proxy = Some(ProxyCertInfo::new(extension)?),
                 DRAFT_PROXY_CERT_INFO => self.is_draft_proxy = true,
                 ATTRIBUTE_CERTIFICATES => {
-                    self.attribute_certificates = proxy::parse_attribute_certificates(extension.value)?
+                    self.attribute_certificates = proxy::parse_attribute_certificates(extension.value)?;
                 }
                 // Key identifiers only help to find an issuer. This crate uses the name and the signature for that.
                 "2.5.29.14" | "2.5.29.35" => {}
                 id if extension.critical && !RECOGNISED_EXTENSIONS.contains(&id) => {
-                    self.unknown_critical_extension = Some(id.to_owned())
+                    self.unknown_critical_extension = Some(id.to_owned());
                 }
                 // These extensions are checked later, so failing to parse them is an error.
                 "2.5.29.15" | "2.5.29.17" | "2.5.29.18" | "2.5.29.19" | "2.5.29.30" | "2.5.29.37" => {

@@ -182,7 +182,7 @@ fn find_issuer<'c>(
                     proxy,
                     candidate,
                     error,
-                ))
+                ));
             }
         }
     }

@@ -43,7 +43,7 @@ impl<R: BufRead> DocumentHead<R> {
                         Some(SignedDigest::from_signature(&reader.read_element(first)?, (&root, true), certificates)?);
                 }
                 other @ (XmlToken::Text(_) | XmlToken::Instruction(_)) if leading.len() < MAX_LEADING_TOKENS => {
-                    leading.push(other)
+                    leading.push(other);
                 }
                 _ => return Err(SamlError::Unsigned),
             }

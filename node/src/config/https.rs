@@ -142,7 +142,7 @@ impl HttpsConfig {
             Ok(certified) => match certified.days_left(std::time::SystemTime::now()) {
                 days_left if days_left < 0 => report.warning("https.certificate", "has expired"),
                 days_left => {
-                    report.info("https.certificate", format!("{} ({days_left} days left)", certificate.display()))
+                    report.info("https.certificate", format!("{} ({days_left} days left)", certificate.display()));
                 }
             },
             Err(error) => report.error(error.config_key(), error.to_string()),

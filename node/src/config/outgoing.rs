@@ -30,7 +30,7 @@ impl OutgoingConfig {
         let Some(pem) = report.read_file(KEY, path) else { return };
         match CertificateDer::pem_slice_iter(&pem).collect::<Result<Vec<_>, _>>() {
             Ok(certificates) if !certificates.is_empty() => {
-                report.info(KEY, format!("{} ({})", path.display(), certificates.len()))
+                report.info(KEY, format!("{} ({})", path.display(), certificates.len()));
             }
             _ => report.error(KEY, format!("{}: does not contain valid PEM certificates", path.display())),
         }

@@ -81,7 +81,7 @@ impl StateHasher {
                 *this.running.lock() = Some(thread);
             }
             Err(error) => {
-                tracing::error!(%error, "failed to start the thread that hashes the state; this node will not report a hash")
+                tracing::error!(%error, "failed to start the thread that hashes the state; this node will not report a hash");
             }
         }
     }

@@ -99,7 +99,7 @@ impl AgreementTasks {
             {
                 Ok(_) => installed = installs,
                 Err(error) => {
-                    tracing::warn!(target: LOG_TARGET, %error, "failed to start a comparison of the replicas")
+                    tracing::warn!(target: LOG_TARGET, %error, "failed to start a comparison of the replicas");
                 }
             }
         }
@@ -161,7 +161,7 @@ impl AgreementTasks {
             match report.await {
                 Ok(_) => return,
                 Err(error) => {
-                    tracing::warn!(target: LOG_TARGET, %error, "failed to write this node's hash for a comparison of the replicas")
+                    tracing::warn!(target: LOG_TARGET, %error, "failed to write this node's hash for a comparison of the replicas");
                 }
             }
             if tokio::time::timeout(RETRY_INTERVAL, self.stop.cancelled()).await.is_ok() {

@@ -109,7 +109,7 @@ impl<S: ProposalSender> AttemptSubmitter<S> {
                     return SubmitOutcome::Unknown;
                 }
                 SendStatus::Rejected(_) | SendStatus::StreamLost | SendStatus::TimedOut | SendStatus::LeaderChanged => {
-                    in_doubt = true
+                    in_doubt = true;
                 }
             }
             let retry_at = (Instant::now() + RETRY_DELAY).min(deadline);

@@ -98,7 +98,7 @@ async fn saml_linked_accounts_and_local_passwords_query_the_endpoint() -> Result
     let client = json!({ "client_name": "wiki", "scope": "openid", "approved_for_everybody": true, "saml_metadata": SAML_METADATA });
     fixture.call("POST", "/clients", &json!({ "client_id": "wiki", "client": client })).await?.expect_status(201)?;
     let set_listed = |is_listed| {
-        provider.set_response("/people?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"))
+        provider.set_response("/people?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"));
     };
     set_listed(true);
     provider.sign_in(&fixture, "op", &mira_claims()).await?;
@@ -218,7 +218,7 @@ async fn session_is_valid_again_when_its_user_returns_unless_they_signed_out() -
     let (fixture, provider) = start_with_provider(&json!({})).await?;
     fixture.update_source("op", &json!({ "endpoint": format!("{}/people", provider.origin), "max_age": "0" })).await?;
     let set_listed = |is_listed| {
-        provider.set_response("/people?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"))
+        provider.set_response("/people?1001", if is_listed { 200 } else { 404 }, endpoint_response("atlas"));
     };
     set_listed(true);
     let (mut browser, _) = provider.log_in(&fixture, "op", &mira_claims()).await?;

@@ -130,7 +130,7 @@ impl Fixture {
                 all.push(("sec-fetch-site", "same-origin".into()));
             }
             TestCaller::ClientToken(scopes) => {
-                all.push(("authorization", format!("Bearer {}", self.issue_robot_token(None, scopes, &[]))))
+                all.push(("authorization", format!("Bearer {}", self.issue_robot_token(None, scopes, &[]))));
             }
             TestCaller::UserToken(id, scopes) => {
                 all.push(("authorization", format!("Bearer {}", self.issue_robot_token(Some(id), scopes, &[]))));

@@ -16,7 +16,7 @@ use crate::json::JsonError;
 use crate::limits::{MAX_FORM_BYTES, MAX_JSON_BYTES, MAX_UPLOAD_BYTES};
 use crate::load::RequestPermit;
 use crate::media_type::MediaType;
-use crate::{multipart, path};
+use crate::multipart;
 
 /// The response to a request that is not passed to its handler.
 #[derive(Debug)]

@@ -79,7 +79,7 @@ impl ChainVerification {
         };
         match (part, &mut self.0) {
             (ExportLine::Anchors(anchors), slot @ None) => {
-                *slot = Some(ChainVerifier::start(&anchors).map_err(broken)?)
+                *slot = Some(ChainVerifier::start(&anchors).map_err(broken)?);
             }
             (ExportLine::Record(record), Some(verifier)) => verifier.verify_record(&record).map_err(broken)?,
             (ExportLine::End(end), Some(verifier)) => verifier.verify_end(&end).map_err(broken)?,

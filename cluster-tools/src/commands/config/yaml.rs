@@ -102,7 +102,7 @@ fn collect_container_env(value: &Value, entries: &mut Vec<YamlEntry>) {
                 entries.extend(variables.iter().filter_map(variable));
             }
             ("environment" | "env", Value::Sequence(variables)) => {
-                entries.extend(variables.iter().filter_map(parse_env_item))
+                entries.extend(variables.iter().filter_map(parse_env_item));
             }
             ("env_file", part) => collect_env_files(part, entries),
             _ => collect_container_env(part, entries),
@@ -115,7 +115,7 @@ fn collect_env_files(value: &Value, entries: &mut Vec<YamlEntry>) {
     match value {
         Value::Sequence(parts) => parts.iter().for_each(|part| collect_env_files(part, entries)),
         Value::Mapping(parts) => {
-            entries.extend(parts.get("path").and_then(scalar_to_string).map(YamlEntry::FileReference))
+            entries.extend(parts.get("path").and_then(scalar_to_string).map(YamlEntry::FileReference));
         }
         value => entries.extend(scalar_to_string(value).map(YamlEntry::FileReference)),
     }

@@ -126,7 +126,7 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
     let result = sender.run(&mut plan).await;
     operator.output.print(&plan.report.sort_and_serialize(options.dry_run), ImportReport::render)?;
     result.inspect_err(|_| {
-        print_note("interrupted; what was imported is kept, and the same command resumes from there")
+        print_note("interrupted; what was imported is kept, and the same command resumes from there");
     })?;
     if plan.report.has_existing_users() {
         print_note(

@@ -257,18 +257,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
                 .await
         }
         SourceCommand::Sync(args) => synchronise(operator, args).await,
-        SourceCommand::Users(source) => {
-            let users = Paginator::new(&operator.admin, "users", || ApiCall::new(&api::USERS, &source.path_params()))
-                .fetch_all()
-                .await?;
-            let table = |listing: &Value| {
-                render_columns(
-                    &["USER NAME", "STATUS", "EXTERNAL ID", "ID"],
-                    &extract_rows(listing, "users", &["user_name", "status", "external_id", "id"]),
-                )
-            };
-            operator.output.print(&json!({ "users": users }), table)
-        }
+        SourceCommand::Users(source) => list_users(operator, &source).await,
         SourceCommand::Key(ScimKeyCommand::Create(CreateScimKeyArgs { manager: source, ttl })) => {
             let call = ApiCall::with_body(
                 &api::CREATE_KEY,
@@ -301,6 +290,19 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
             operator.output.print(&json!({ "findings": findings }), table)
         }
     }
+}
+
+async fn list_users(operator: &OperatorContext, source: &SourceArgs) -> Result<(), CliError> {
+    let users = Paginator::new(&operator.admin, "users", || ApiCall::new(&api::USERS, &source.path_params()))
+        .fetch_all()
+        .await?;
+    let table = |listing: &Value| {
+        render_columns(
+            &["USER NAME", "STATUS", "EXTERNAL ID", "ID"],
+            &extract_rows(listing, "users", &["user_name", "status", "external_id", "id"]),
+        )
+    };
+    operator.output.print(&json!({ "users": users }), table)
 }
 
 /// Starts a synchronisation and waits for its report. The leader runs it, whether or not this command keeps waiting.

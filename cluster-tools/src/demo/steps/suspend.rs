@@ -72,7 +72,7 @@ pub(super) async fn run(
         match refreshed.value {
             RefreshOutcome::Accepted => return Err(violation("a token is refreshed")),
             RefreshOutcome::Rejected(description) => {
-                reporter.print_request(node, "POST /token (refresh)", &description, refreshed.elapsed)
+                reporter.print_request(node, "POST /token (refresh)", &description, refreshed.elapsed);
             }
         }
     }

@@ -174,7 +174,7 @@ fn add_group(
             let row_ref = (position, &*format!("{name}: {member}"));
             match entries_by_name.get(&normalise_dn(member)) {
                 Some(member_entry) if member_entry.is_user() => {
-                    plan.add_membership(row_ref, &member_entry.user_key(), &key)
+                    plan.add_membership(row_ref, &member_entry.user_key(), &key);
                 }
                 Some(member_entry) => pending.extend(visited.insert(member_entry.line).then_some(member_entry)),
                 None => plan.reject(row_ref, "this member is not in the file"),
@@ -201,7 +201,7 @@ pub(super) fn add_to_plan(plan: &mut ImportPlan, text: &str) {
             }
             None if entry.is_user() => add_user(plan, (&position, entry.user_name()), entry),
             None if entry.has_object_class(&GROUP_CLASSES) => {
-                add_group(plan, (&position, entry.first_value(&["cn"])), entry, &entries_by_name)
+                add_group(plan, (&position, entry.first_value(&["cn"])), entry, &entries_by_name);
             }
             None => skipped += 1,
         }

@@ -200,10 +200,10 @@ fn add_identities(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>, &AccountT
         plan.add_ssh_key(row_ref, user, key);
     });
     for_each_account_row(plan, source, "iam_oidc_id", column("issuer"), |plan, row_ref, user, row| {
-        plan.add_linked_account(row_ref, user, map_linked_account(row))
+        plan.add_linked_account(row_ref, user, map_linked_account(row));
     });
     for_each_account_row(plan, source, "iam_saml_id", column("idpid"), |plan, row_ref, user, row| {
-        plan.add_linked_account(row_ref, user, map_linked_account(row))
+        plan.add_linked_account(row_ref, user, map_linked_account(row));
     });
 }
 

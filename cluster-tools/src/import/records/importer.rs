@@ -170,7 +170,7 @@ impl RecordImporter<'_> {
                 Ok(_) => return Ok(RecordOutcome::Created),
                 Err(failure) if failure.is_kind("exists") => return Ok(RecordOutcome::AlreadyExisted),
                 Err(failure) if failure.is_kind("being-removed") && started.elapsed() < REMOVAL_TIMEOUT => {
-                    sleep(RETRY_DELAY).await
+                    sleep(RETRY_DELAY).await;
                 }
                 Err(failure) => return Err(failure),
             }

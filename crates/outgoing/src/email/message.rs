@@ -23,7 +23,7 @@ pub struct OutgoingEmail<'a> {
 }
 
 impl OutgoingEmail<'_> {
-    pub(super) fn to_message(&self, from: &Mailbox) -> Result<Message, EmailDeliveryError> {
+    pub(super) fn build_message(&self, from: &Mailbox) -> Result<Message, EmailDeliveryError> {
         let rejected = |reason: String| EmailDeliveryError::Rejected(reason);
         let to = parse_address(self.to).ok_or_else(|| rejected(format!("{} is not a valid email address", self.to)))?;
         let builder = Message::builder()

@@ -94,7 +94,7 @@ impl SmtpClient {
         email: &OutgoingEmail<'_>,
         on_reached: impl FnOnce(),
     ) -> Result<PendingDelivery, EmailDeliveryError> {
-        let (message, deadline) = (email.to_message(&self.from)?, Instant::now() + OFFER_TIMEOUT);
+        let (message, deadline) = (email.build_message(&self.from)?, Instant::now() + OFFER_TIMEOUT);
         let timed_out = || format!("the mail server took longer than {} s", OFFER_TIMEOUT.as_secs());
         let transaction = timeout_at(deadline, self.begin_transaction(message.envelope())).await;
         let mut connection = transaction.map_err(|_| EmailDeliveryError::ServerUnavailable(timed_out()))??;

@@ -103,7 +103,7 @@ impl SimulatedCluster {
                 self.evaluated.push(PendingEntry { entry, run: Some((script, now, observed)) });
             }
             SimulationStep::Deliver(choice) if !self.evaluated.is_empty() => {
-                self.deliver(choice.index(self.evaluated.len()))
+                self.deliver(choice.index(self.evaluated.len()));
             }
             SimulationStep::DeliverLast if !self.evaluated.is_empty() => self.deliver(self.evaluated.len() - 1),
             SimulationStep::Deliver(_) | SimulationStep::DeliverLast => {}

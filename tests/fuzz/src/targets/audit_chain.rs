@@ -13,7 +13,7 @@ pub const TARGET: Target = Target { name: "audit_chain", run: target, seeds, dic
 // `woadctl` is a binary, not a library, so its verifier is included as a source file.
 #[path = "../../../../cluster-tools/src/audit_chain.rs"]
 #[allow(dead_code, reason = "the half that reads is enough")]
-mod audit_chain;
+mod verifier;
 
 /// The limit on the number of events in one input.
 const MAX_EVENTS: u8 = 8;
@@ -88,7 +88,7 @@ fn is_valid_for_store(events: &[(u64, Vec<u8>)], end: ChainHead) -> bool {
 
 /// Verifies the chain with the verifier of `woadctl`. Returns `None` if an event cannot be passed to it.
 fn verify_with_woadctl(events: &[(u64, Vec<u8>)], end: ChainHead) -> Option<bool> {
-    let anchors = audit_chain::ChainAnchors {
+    let anchors = verifier::ChainAnchors {
         chain: "vo".into(),
         base_count: 0,
         base_head: "0".repeat(64),
@@ -96,10 +96,10 @@ fn verify_with_woadctl(events: &[(u64, Vec<u8>)], end: ChainHead) -> Option<bool
         checkpoint: None,
         keys: Vec::new(),
     };
-    let mut verifier = audit_chain::ChainVerifier::start(&anchors).expect("a chain from its beginning");
+    let mut verifier = verifier::ChainVerifier::start(&anchors).expect("a chain from its beginning");
     for (number, value) in events {
         let event = StoredEvent::parse(*number, value).ok()?;
-        let record = audit_chain::ChainRecord {
+        let record = verifier::ChainRecord {
             number: event.number,
             index: event.index.0,
             at_ms: event.stamp.0,
@@ -112,12 +112,12 @@ fn verify_with_woadctl(events: &[(u64, Vec<u8>)], end: ChainHead) -> Option<bool
             return Some(false);
         }
     }
-    Some(verifier.verify_end(&audit_chain::ChainEnd { count: end.count, head: HEXLOWER.encode(&end.digest) }).is_ok())
+    Some(verifier.verify_end(&verifier::ChainEnd { count: end.count, head: HEXLOWER.encode(&end.digest) }).is_ok())
 }
 
 fn check_anchors_parser(data: &[u8]) {
-    let Ok(anchors) = serde_json::from_slice::<audit_chain::ChainAnchors>(data) else { return };
-    let _ = audit_chain::ChainVerifier::start(&anchors);
+    let Ok(anchors) = serde_json::from_slice::<verifier::ChainAnchors>(data) else { return };
+    let _ = verifier::ChainVerifier::start(&anchors);
 }
 
 /// Builds a chain from the input, modifies it as the input dictates, and checks that both verifiers detect exactly the

@@ -148,7 +148,7 @@ pub fn define(
     match &old {
         Some(old) if old.needs_approval && !fields.needs_approval => require_operator(tx, realm, caller)?,
         Some(old) if !old.needs_approval && fields.needs_approval => {
-            require_individual_assignment(tx, realm, role, old.created_revision)?
+            require_individual_assignment(tx, realm, role, old.created_revision)?;
         }
         None if catalogue.roles.len() >= MAX_ROLES => {
             return AuthorizationError::LimitExceeded(MAX_ROLES, "roles per application").into_result();

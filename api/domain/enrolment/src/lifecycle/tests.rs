@@ -286,7 +286,7 @@ fn administrators_are_asked_weekly_until_nothing_awaits_approval() {
         fixture
             .memory
             .run(|tx| request_approval(tx, &realm, many, ExpiryTally::default(), [3; 10], &job_caller()))
-            .unwrap()
+            .unwrap();
     };
     asked();
     asked();

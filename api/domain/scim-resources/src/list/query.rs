@@ -118,7 +118,7 @@ impl ListQuery {
                     raw.start = Some(parse_integer(&number.to_string()).ok_or_else(invalid)?);
                 }
                 ("count", Value::Number(number)) => {
-                    raw.count = Some(parse_integer(&number.to_string()).ok_or_else(invalid)?)
+                    raw.count = Some(parse_integer(&number.to_string()).ok_or_else(invalid)?);
                 }
                 ("attributes", value) => raw.names.included = parse_string_list(value).ok_or_else(invalid)?,
                 ("excludedattributes", value) => raw.names.excluded = parse_string_list(value).ok_or_else(invalid)?,

@@ -101,10 +101,10 @@ impl Connection {
                 }
             }
             (AcceptedStream::Tcp(stream, _), None) => {
-                self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await
+                self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await;
             }
             (AcceptedStream::Unix(stream, _), _) => {
-                self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await
+                self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await;
             }
         }
     }

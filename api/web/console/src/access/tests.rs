@@ -84,9 +84,10 @@ const DENY_FORM: [(&str, &str); 5] = [
 fn each_kind_of_scope_policy_has_a_sentence() {
     let (group, user) = (UserSelector::Group(ATLAS), UserSelector::Account(MIRA));
     let (equal, path, pattern) = (MatchingPolicy::Equal, MatchingPolicy::Path, MatchingPolicy::Regexp);
+    let (permit, deny, all) = (PolicyRule::Permit, PolicyRule::Deny, UserSelector::AllUsers);
     for (rule, selector, name, matching, scopes, english, german) in [
         (
-            PolicyRule::Permit,
+            permit,
             group,
             "atlas",
             path,
@@ -95,7 +96,7 @@ fn each_kind_of_scope_policy_has_a_sentence() {
             "Mitglieder von atlas dürfen storage.write unterhalb von /atlas nutzen.",
         ),
         (
-            PolicyRule::Deny,
+            deny,
             group,
             "atlas",
             equal,
@@ -104,8 +105,8 @@ fn each_kind_of_scope_policy_has_a_sentence() {
             "Niemand aus atlas darf email oder phone nutzen.",
         ),
         (
-            PolicyRule::Permit,
-            UserSelector::AllUsers,
+            permit,
+            all,
             "",
             equal,
             "a b c d e f g",
@@ -113,8 +114,8 @@ fn each_kind_of_scope_policy_has_a_sentence() {
             "Alle dürfen a, b, c, d, e und 2 weitere nutzen.",
         ),
         (
-            PolicyRule::Deny,
-            UserSelector::AllUsers,
+            deny,
+            all,
             "",
             path,
             "storage.read:/",
@@ -122,7 +123,7 @@ fn each_kind_of_scope_policy_has_a_sentence() {
             "Niemand darf storage.read mit jedem Pfad nutzen.",
         ),
         (
-            PolicyRule::Permit,
+            permit,
             user,
             "Mira (mira)",
             pattern,
@@ -130,27 +131,11 @@ fn each_kind_of_scope_policy_has_a_sentence() {
             "Mira (mira) may use scopes that fit compute\\..*.",
             "Mira (mira) darf Berechtigungen nach dem Muster compute\\..* nutzen.",
         ),
-        (PolicyRule::Deny, user, "<b>", equal, "email", "<b> may not use email.", "<b> darf nicht email nutzen."),
+        (deny, user, "<b>", equal, "email", "<b> may not use email.", "<b> darf nicht email nutzen."),
+        (permit, all, "", equal, "", "Everybody may use every scope.", "Alle dürfen jede Berechtigung nutzen."),
+        (deny, all, "", equal, "", "Nobody may use any scope.", "Niemand darf irgendeine Berechtigung nutzen."),
         (
-            PolicyRule::Permit,
-            UserSelector::AllUsers,
-            "",
-            equal,
-            "",
-            "Everybody may use every scope.",
-            "Alle dürfen jede Berechtigung nutzen.",
-        ),
-        (
-            PolicyRule::Deny,
-            UserSelector::AllUsers,
-            "",
-            equal,
-            "",
-            "Nobody may use any scope.",
-            "Niemand darf irgendeine Berechtigung nutzen.",
-        ),
-        (
-            PolicyRule::Permit,
+            permit,
             group,
             "atlas",
             equal,
@@ -159,7 +144,7 @@ fn each_kind_of_scope_policy_has_a_sentence() {
             "Mitglieder von atlas dürfen jede Berechtigung nutzen.",
         ),
         (
-            PolicyRule::Deny,
+            deny,
             group,
             "atlas",
             equal,
@@ -167,24 +152,8 @@ fn each_kind_of_scope_policy_has_a_sentence() {
             "Members of atlas may not use any scope.",
             "Niemand aus atlas darf irgendeine Berechtigung nutzen.",
         ),
-        (
-            PolicyRule::Permit,
-            user,
-            "Mira",
-            equal,
-            "",
-            "Mira may use every scope.",
-            "Mira darf jede Berechtigung nutzen.",
-        ),
-        (
-            PolicyRule::Deny,
-            user,
-            "Mira",
-            equal,
-            "",
-            "Mira may not use any scope.",
-            "Mira darf keine Berechtigung nutzen.",
-        ),
+        (permit, user, "Mira", equal, "", "Mira may use every scope.", "Mira darf jede Berechtigung nutzen."),
+        (deny, user, "Mira", equal, "", "Mira may not use any scope.", "Mira darf keine Berechtigung nutzen."),
     ] {
         let scopes: Vec<String> = scopes.split_whitespace().map(str::to_owned).collect();
         let scopes = (!scopes.is_empty()).then_some(scopes);

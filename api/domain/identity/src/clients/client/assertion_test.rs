@@ -391,7 +391,7 @@ fn keys_are_accepted_in_pem_and_jwk_form() {
         let fields = json!({"client_name": "robot", "grant_types": ["client_credentials"], "jwk": bad});
         match fixture.create_client("robot", serde_json::from_value(fields).unwrap()) {
             Err(CreateClientError::Invalid(error)) => {
-                assert_eq!((error.field, error.reason), ("jwk", reason), "{bad:.40}")
+                assert_eq!((error.field, error.reason), ("jwk", reason), "{bad:.40}");
             }
             other => panic!("{bad:.40}: {other:?}"),
         }

@@ -54,7 +54,7 @@ impl DistrustedCredentials {
                     &revocation.object,
                 ),
                 RevocationKind::Factors | RevocationKind::ClientSecret => {
-                    self.add(&[revocation.kind], &revocation.realm, &revocation.object)
+                    self.add(&[revocation.kind], &revocation.realm, &revocation.object);
                 }
                 _ => {}
             }

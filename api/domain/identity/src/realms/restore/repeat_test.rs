@@ -285,7 +285,7 @@ fn a_role_keeps_its_extension_unless_an_author_is_left_out() {
     create_user(&last, ANNA, "anna", None);
     let grant = |until| {
         last.transact(|tx| role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(ANNA), until, &sync_operator()))
-            .unwrap()
+            .unwrap();
     };
     grant(Some(end.0));
     let past = fork_restore_point(&last);

@@ -109,11 +109,11 @@ impl DistinguishedName {
                 match (known, decode_string(attribute.attr_value())) {
                     (Some((keyword, _)), Some(text)) => write_attribute(&mut out, keyword, &AttributeValue::Text(text)),
                     (Some((keyword, _)), None) => {
-                        write_attribute(&mut out, keyword, &encode_der(attribute.attr_value())?)
+                        write_attribute(&mut out, keyword, &encode_der(attribute.attr_value())?);
                     }
                     // Reject an invalid attribute type here too, as parsing text would.
                     (None, _) => {
-                        write_attribute(&mut out, &canonical_keyword(&id)?, &encode_der(attribute.attr_value())?)
+                        write_attribute(&mut out, &canonical_keyword(&id)?, &encode_der(attribute.attr_value())?);
                     }
                 }
             }

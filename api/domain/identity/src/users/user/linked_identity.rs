@@ -363,7 +363,7 @@ pub fn unlink_identity(
 ) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
     let kind = IdentityKind::from_linked_kind(identity.kind).unwrap_or(IdentityKind::OpenIdConnect);
     unlink_with(tx, realm, id, kind, caller, |row| {
-        row.linked.retain(|item| item.identity_key() != identity.identity_key())
+        row.linked.retain(|item| item.identity_key() != identity.identity_key());
     })
 }
 

@@ -161,7 +161,7 @@ impl ParsedRequest {
             match token::verify_id_token(read, realm, keys, hint)? {
                 Ok(hint) => fields.subject = Some(hint.user.to_string()),
                 Err(_) if PromptSet::from_bits(fields.prompts).has(Prompt::None) => {
-                    fields.subject = Some(String::new())
+                    fields.subject = Some(String::new());
                 }
                 Err(_) => {}
             }

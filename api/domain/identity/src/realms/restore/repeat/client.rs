@@ -26,7 +26,7 @@ pub(super) fn repeat(
         }
         // A deleted client may have a successor of the same id.
         (RevocationKind::ClientSecret | RevocationKind::ClientDeletion, Some(last)) => {
-            copy_credentials(&mut row, last.row)?
+            copy_credentials(&mut row, last.row)?;
         }
         (RevocationKind::ClientSecret, None) => {
             let token_endpoint_auth_method = row.token_endpoint_auth_method;
