@@ -56,7 +56,9 @@ pub(super) async fn collect(operator: &OperatorContext) -> (BundleContents, Mask
 
     match nodes {
         Ok(nodes) => {
-            array_field(&nodes, "nodes").iter().for_each(|node| add_node_files(node, &mut contents, &mut masker));
+            for node in array_field(&nodes, "nodes") {
+                add_node_files(node, &mut contents, &mut masker);
+            }
         }
         Err(reason) => {
             contents.add("nodes", Err(reason));
