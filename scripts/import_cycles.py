@@ -66,9 +66,6 @@ KNOWN: dict[str, set[str]] = {
         "user_refresh.rs",
     },
     "api/web/console": {
-        "users/bulk.rs",
-        "users/bulk_confirm.rs",
-        "users/bulk_run.rs",
         "users/export.rs",
         "users/list.rs",
     },

@@ -19,7 +19,7 @@ pub(crate) async fn issue_client_token(cluster: &BenchCluster) -> anyhow::Result
     workload.into_tokens().pop().context("no token")
 }
 
-/// Introspects one live token at a follower. Each response relies on a `ReadIndexClient` that a quorum confirmed.
+/// Introspects one live token at a follower. Each response relies on a `ReadIndex` that a quorum confirmed.
 pub(crate) async fn run(
     cluster: &BenchCluster,
     etcd: Option<&KvCluster>,

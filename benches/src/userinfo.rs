@@ -8,7 +8,7 @@ use crate::load::{RepeatWorkload, RequestSpec};
 use crate::measure::{self, READERS, RUN_DURATIONS};
 use crate::report::{Report, ResultRow};
 
-/// Runs the benchmark with a user's access token and adds its row. Each response relies on a `ReadIndexClient` that a quorum
+/// Runs the benchmark with a user's access token and adds its row. Each response relies on a `ReadIndex` that a quorum
 /// confirmed.
 pub(crate) async fn run(
     cluster: &BenchCluster,

@@ -24,8 +24,8 @@ pub(crate) fn parse_url(text: &str) -> Result<Url, String> {
         .ok_or_else(|| "the URL must use https, and have neither credentials nor a query".to_owned())
 }
 
-/// Builds a client that follows no redirects. `ca_file` is a file of CAs to trust instead of this machine's; `resolve_override`
-/// overrides DNS for one host name.
+/// Builds a client that follows no redirects. `ca_file` is a file of CAs to trust instead of this machine's;
+/// `resolve_override` overrides DNS for one host name.
 pub(crate) fn build_client(
     ca_file: Option<&Path>,
     resolve_override: Option<(&str, SocketAddr)>,

@@ -25,7 +25,8 @@ pub(crate) fn parse_timestamp(text: &str) -> Result<EpochMillis, String> {
             .to_owned()
     };
     let text = text.trim();
-    // A date without a time is left to `parse_start` and `parse_end`, because it could mean the beginning or the end of that day.
+    // A date without a time is left to `parse_start` and `parse_end`, because it could mean the beginning or the end of
+    // that day.
     let local =
         || DateTime::strptime("%Y-%m-%d %H:%M", text).ok().or_else(|| text.parse().ok().filter(|_| text.contains(':')));
     let parsed = text.parse::<Timestamp>().ok();

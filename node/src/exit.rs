@@ -1,5 +1,5 @@
-//! Exit codes, which tell a supervisor whether to restart the process (docs/operate/runbook.md). The numbers are those of
-//! sysexits(3).
+//! Exit codes, which tell a supervisor whether to restart the process (docs/operate/runbook.md). The numbers are those
+//! of sysexits(3).
 
 use std::process::ExitCode;
 

@@ -1,5 +1,5 @@
-//! `woad rejoin`: discards a node's data that must not be served, and joins as a new node (docs/operate/runbook.md, "A damaged
-//! node").
+//! `woad rejoin`: discards a node's data that must not be served, and joins as a new node (docs/operate/runbook.md, "A
+//! damaged node").
 
 use std::fmt::Write as _;
 use std::io;

@@ -189,7 +189,8 @@ impl BackgroundTasks {
         }
     }
 
-    /// Waits until this node is the leader but should step down. Returns the result of [`Cluster::find_step_down_reason`].
+    /// Waits until this node is the leader but should step down. Returns the result of
+    /// [`Cluster::find_step_down_reason`].
     async fn wait_until_unfit(&self) -> (&'static str, u64) {
         loop {
             if self.is_leader()

@@ -1,5 +1,5 @@
-//! The store's clocks and randomness behind one trait, so that the simulation can replace them (docs/internals/store.md, rule
-//! 16).
+//! The store's clocks and randomness behind one trait, so that the simulation can replace them
+//! (docs/internals/store.md, rule 16).
 
 use std::fmt;
 use std::io;

@@ -1,4 +1,4 @@
-//! Backfills late indexes with existing records, on the leader (see [`raft_store_core::fill`]).
+//! Backfills late indexes with existing records, on the leader (see [`raft_store_core::backfill`]).
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -11,8 +11,8 @@ use crate::realm::Client;
 use crate::response::HttpResponse;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(8);
-/// The timeout of a request with a password. The password is hashed at a low priority, which takes seconds on a busy machine.
-/// A sign-in may also wait up to 15 s in the queue before that.
+/// The timeout of a request with a password. The password is hashed at a low priority, which takes seconds on a busy
+/// machine. A sign-in may also wait up to 15 s in the queue before that.
 pub(crate) const PASSWORD_TIMEOUT: Duration = Duration::from_secs(30);
 /// The connect timeout. On loopback, a connection succeeds immediately or not at all.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);

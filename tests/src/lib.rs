@@ -1,11 +1,11 @@
 //! The harness for system tests: real `woad` processes on loopback, accessed the way users, operators and attackers
 //! access them.
 //!
-//! A [`Cluster`] starts the processes. A [`Node`] can be killed, paused, resumed and restarted. [`AdminClient`] calls its
-//! operations socket, [`HttpsEndpoint`] calls its HTTPS listener, [`raw`] sends bytes that no client would send, and
-//! [`peer`] calls its peer port. Tests wait for conditions, never for a fixed time, and end with [`Cluster::finish`],
-//! which checks what must hold after every test: the nodes are running and have the same state, there was no panic and
-//! no internal error, the logs contain no secrets, and each log field has a single type.
+//! A [`Cluster`] starts the processes. A [`Node`] can be killed, paused, resumed and restarted. [`AdminClient`] calls
+//! its operations socket, [`HttpsEndpoint`] calls its HTTPS listener, [`raw`] sends bytes that no client would send,
+//! and [`peer`] calls its peer port. Tests wait for conditions, never for a fixed time, and end with
+//! [`Cluster::finish`], which checks what must hold after every test: the nodes are running and have the same state,
+//! there was no panic and no internal error, the logs contain no secrets, and each log field has a single type.
 //!
 //! Environment variables:
 //! - `WOAD_BIN_DIR`: the directory of the programs under test (default: the target directory of the test itself).

@@ -72,7 +72,7 @@ impl Node {
         Ok(node)
     }
 
-    /// Writes the configuration file from the current [`Self::site`].
+    /// Writes the configuration file from the current [`Self::spec`].
     ///
     /// # Errors
     /// When the file can't be written.

@@ -117,8 +117,8 @@ struct ProxyBackend {
 
 impl PeerProxy {
     /// Starts listening at `address` for the member whose peer listener is `target` and whose data directory is `own`.
-    /// `member_dirs` are the data directories of all members. Keys are read on demand, because a member has none until it
-    /// joins.
+    /// `member_dirs` are the data directories of all members. Keys are read on demand, because a member has none until
+    /// it joins.
     ///
     /// # Errors
     /// When the address is in use.
@@ -183,8 +183,8 @@ impl PeerProxy {
         self.faults.delay_ms.store(u64::try_from(delay.as_millis()).unwrap_or_default(), Ordering::Relaxed);
     }
 
-    /// Holds the responses on each connection of `caller` in a backlog, from the first request that contains `marker`. HTTP/2
-    /// pings still pass, so the connection stays open however long it is held.
+    /// Holds the responses on each connection of `caller` in a backlog, from the first request that contains `marker`.
+    /// HTTP/2 pings still pass, so the connection stays open however long it is held.
     pub fn hold_responses(&self, caller: IpAddr, marker: &[u8]) {
         self.faults.callers().entry(caller).or_default().backlog_marker = marker.to_vec();
     }
@@ -194,8 +194,8 @@ impl PeerProxy {
         self.faults.callers().entry(caller).or_default().drain_gap = Some(gap);
     }
 
-    /// Discards all further requests of `caller`. Responses to earlier ones still pass. A connection with a backlog is exempt
-    /// until that begins to drain.
+    /// Discards all further requests of `caller`. Responses to earlier ones still pass. A connection with a backlog is
+    /// exempt until that begins to drain.
     pub fn drop_requests(&self, caller: IpAddr) {
         self.faults.callers().entry(caller).or_default().drops_requests = true;
     }

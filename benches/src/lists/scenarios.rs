@@ -44,8 +44,8 @@ fn members_path(group: &str) -> String {
     filter_path(&format!("groups.value eq \"{group}\""))
 }
 
-/// Returns all scenarios for this number of users. Their results have the same size as with few users. `busy_user_id` is the ID
-/// of the user who is in many groups.
+/// Returns all scenarios for this number of users. Their results have the same size as with few users. `busy_user_id`
+/// is the ID of the user who is in many groups.
 pub(crate) async fn scim_scenarios(
     call: &LoadTarget,
     users: usize,

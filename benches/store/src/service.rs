@@ -43,7 +43,7 @@ impl kv_server::Kv for KvService {
         let result = self
             .store
             .transact(&StoreRequest::new("put"), |tx| {
-                // Cannot fail with `Taken`: the table has no unique index.
+                // Cannot fail with `DuplicateKeyError`: the table has no unique index.
                 let _free = tx.put::<Pairs>(key.clone(), Pair { value: value.clone() })?;
                 Ok(TxDecision::Commit(()))
             })

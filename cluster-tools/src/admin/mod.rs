@@ -31,7 +31,8 @@ use crate::output::report_stale_age;
 
 /// The query parameter that `--stale` sets.
 const STALE_PARAMETER: &str = "stale";
-/// The maximum number of attempts of [`AdminClient::call_with_retries`]. A new leader is elected within the first retries.
+/// The maximum number of attempts of [`AdminClient::call_with_retries`]. A new leader is elected within the first
+/// retries.
 const MAX_ATTEMPTS: u32 = 6;
 /// The delay before the first retry. It doubles with each further retry.
 const INITIAL_BACKOFF: Duration = Duration::from_millis(200);
@@ -230,8 +231,8 @@ impl AdminClient {
         serde_json::from_slice(&response.body).map_err(|_| CliError::InvalidResponse)
     }
 
-    /// Sends a request that is safe to repeat until its outcome is definite, at most [`MAX_ATTEMPTS`] times. This keeps a
-    /// leader election from aborting an operation that consists of many requests.
+    /// Sends a request that is safe to repeat until its outcome is definite, at most [`MAX_ATTEMPTS`] times. This keeps
+    /// a leader election from aborting an operation that consists of many requests.
     pub(crate) async fn call_with_retries(&self, call: impl Fn() -> ApiCall) -> Result<Value, CliError> {
         let mut backoff = INITIAL_BACKOFF;
         for _ in 1..MAX_ATTEMPTS {

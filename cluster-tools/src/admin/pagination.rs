@@ -32,8 +32,8 @@ pub(crate) struct Paginator<'a, F> {
 }
 
 impl<'a, F: Fn() -> ApiCall> Paginator<'a, F> {
-    /// Creates a paginator. `build_call` builds the request for the first page, and `list_key` is the key of the entries in
-    /// each response.
+    /// Creates a paginator. `build_call` builds the request for the first page, and `list_key` is the key of the
+    /// entries in each response.
     pub(crate) const fn new(admin: &'a AdminClient, list_key: &'static str, build_call: F) -> Self {
         Self { admin, build_call, list_key, after: None, finished: false, total: None, retry: false }
     }
@@ -43,7 +43,8 @@ impl<'a, F: Fn() -> ApiCall> Paginator<'a, F> {
         Self { after: cursor, ..self }
     }
 
-    /// Retries failed page requests, for a list that is part of a longer operation. See [`AdminClient::call_with_retries`].
+    /// Retries failed page requests, for a list that is part of a longer operation. See
+    /// [`AdminClient::call_with_retries`].
     pub(crate) fn with_retries(self) -> Self {
         Self { retry: true, ..self }
     }

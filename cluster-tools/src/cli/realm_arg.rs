@@ -278,8 +278,8 @@ fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, &Command
     (start, current, slot)
 }
 
-/// Returns whether an option of `command` takes the next argument as its value: `--socket PATH`, but not `--socket=PATH` or
-/// `-ojson`.
+/// Returns whether an option of `command` takes the next argument as its value: `--socket PATH`, but not
+/// `--socket=PATH` or `-ojson`.
 fn takes_separate_value(command: &Command, word: &str) -> bool {
     let arg = command.get_arguments().find(|arg| {
         let mut names = arg.get_long().into_iter().chain(arg.get_all_aliases().unwrap_or_default());

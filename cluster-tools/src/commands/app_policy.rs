@@ -49,7 +49,7 @@ struct DryRunArgs {
 #[derive(Args)]
 pub(crate) struct SaveAppPolicyArgs {
     #[command(flatten)]
-    of: PolicyClientArgs,
+    target: PolicyClientArgs,
     /// File with policies (*.cedar), the schema (*.cedarschema) or test cases (*.json); can be repeated. Replaces the
     /// stored file of the same name.
     #[arg(long = "file", value_name = "FILE", required_unless_present_any = ["remove", "only"])]
@@ -64,13 +64,13 @@ pub(crate) struct SaveAppPolicyArgs {
     #[arg(long, value_name = "VERSION")]
     if_version: Option<u64>,
     #[command(flatten)]
-    trial: DryRunArgs,
+    simulation: DryRunArgs,
 }
 
 #[derive(Args)]
 pub(crate) struct ShowAppPolicyArgs {
     #[command(flatten)]
-    of: PolicyClientArgs,
+    target: PolicyClientArgs,
     /// Version to show. Default: the active version.
     #[arg(long = "of-version", value_name = "VERSION")]
     number: Option<u64>,
@@ -82,12 +82,12 @@ pub(crate) struct ShowAppPolicyArgs {
 #[derive(Args)]
 pub(crate) struct RollbackAppPolicyArgs {
     #[command(flatten)]
-    of: PolicyClientArgs,
+    target: PolicyClientArgs,
     /// Version to roll back to.
     #[arg(long, value_name = "VERSION")]
     to: u64,
     #[command(flatten)]
-    trial: DryRunArgs,
+    simulation: DryRunArgs,
 }
 
 async fn save_or_simulate(
@@ -128,14 +128,7 @@ fn write_files(dir: &Path, response: &Value) -> Result<(), CliError> {
 
 pub(crate) async fn run(operator: &OperatorContext, command: AppPolicyCommand) -> Result<(), CliError> {
     match command {
-        AppPolicyCommand::Update(SaveAppPolicyArgs {
-            of: target,
-            files,
-            remove,
-            only,
-            if_version,
-            trial: simulation,
-        }) => {
+        AppPolicyCommand::Update(SaveAppPolicyArgs { target, files, remove, only, if_version, simulation }) => {
             let mut changed_files: Map<String, Value> = remove.into_iter().map(|name| (name, Value::Null)).collect();
             for path in &files {
                 let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
@@ -151,7 +144,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppPolicyCommand) -
             )
             .await
         }
-        AppPolicyCommand::Show(ShowAppPolicyArgs { of: target, number, out }) => {
+        AppPolicyCommand::Show(ShowAppPolicyArgs { target, number, out }) => {
             let response = operator
                 .call(ApiCall::new(&POLICIES, &[&target.realm, &target.client]).query_opt("version", number))
                 .await?;
@@ -174,7 +167,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppPolicyCommand) -
             };
             operator.call_and_show(ApiCall::new(&POLICY_VERSIONS, &[&target.realm, &target.client]), table).await
         }
-        AppPolicyCommand::Rollback(RollbackAppPolicyArgs { of: target, to, trial: simulation }) => {
+        AppPolicyCommand::Rollback(RollbackAppPolicyArgs { target, to, simulation }) => {
             save_or_simulate(operator, &target, json!({ "from_version": to }), &simulation).await
         }
     }

@@ -122,7 +122,7 @@ pub(crate) struct AppRoleAssignmentArgs {
 #[derive(Args)]
 pub(crate) struct GrantAppRoleArgs {
     #[command(flatten)]
-    held: AppRoleAssignmentArgs,
+    assignment: AppRoleAssignmentArgs,
     /// Start time of the assignment. Default: now.
     #[arg(long, value_name = "TIME", value_parser = parse_start)]
     starts: Option<EpochMillis>,
@@ -134,12 +134,12 @@ pub(crate) struct GrantAppRoleArgs {
 #[derive(Args)]
 pub(crate) struct ListAssignmentsArgs {
     #[command(flatten)]
-    of: ListAppRolesArgs,
+    filter: ListAppRolesArgs,
     /// Only the assignments of this role.
     #[arg(long, value_name = "ROLE")]
     role: Option<String>,
     #[command(flatten)]
-    form: ReportFormatArgs,
+    report_format: ReportFormatArgs,
 }
 
 #[derive(Args)]
@@ -226,7 +226,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
             operator.delete(ApiCall::new(&DELETE_ROLE, &[&realm]).query("role", &role), "role", role).await
         }
         AppRoleCommand::Grant(GrantAppRoleArgs {
-            held: AppRoleAssignmentArgs { role: AppRoleArgs { realm, role }, holder },
+            assignment: AppRoleAssignmentArgs { role: AppRoleArgs { realm, role }, holder },
             starts,
             ends,
         }) => {
@@ -243,7 +243,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> 
                 .query_opt("group", holder.group);
             operator.call_and_report(call, message).await
         }
-        AppRoleCommand::Assignments(ListAssignmentsArgs { of: filter, role, form: report_format }) => {
+        AppRoleCommand::Assignments(ListAssignmentsArgs { filter, role, report_format }) => {
             let call = || {
                 ApiCall::new(&REPORT, &[&filter.realm, "assignments"])
                     .query_opt("application", filter.application.as_ref())

@@ -34,11 +34,11 @@ pub(crate) enum WebhookCommand {
     Test(TestWebhookArgs),
     /// List the latest webhook messages in the outbox and their delivery state.
     List(ListMessagesArgs),
-    /// Show a webhook. Its body is kept until it is delivered.
+    /// Show a webhook message. Its body is kept until it is delivered.
     Show(MessageArgs),
-    /// Retry a webhook that is waiting, failed or in doubt, immediately.
+    /// Retry a webhook message that is waiting, failed or in doubt, immediately.
     Retry(ConfirmMessageArgs),
-    /// Drop a webhook that is waiting, failed or in doubt.
+    /// Drop a webhook message that is waiting, failed or in doubt.
     Drop(ConfirmMessageArgs),
     /// Webhooks are created with `woadctl subscription create`.
     #[command(hide = true)]

@@ -53,7 +53,7 @@ pub(crate) struct ExemptArgs {
     /// Realm ID.
     realm: String,
     #[command(flatten)]
-    whom: ExemptSubjectArgs,
+    subject: ExemptSubjectArgs,
 }
 
 fn render_expiries(expiries: &[Value]) -> String {
@@ -92,7 +92,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: LifecycleCommand) -
                 _ => format!("{approved} will be suspended or removed when due, most within minutes\n"),
             })
         }
-        LifecycleCommand::Exempt(ExemptArgs { realm, whom: ExemptSubjectArgs { user, client } }) => {
+        LifecycleCommand::Exempt(ExemptArgs { realm, subject: ExemptSubjectArgs { user, client } }) => {
             let subject = user.as_ref().or(client.as_ref()).cloned().unwrap_or_default();
             operator.call(ApiCall::with_body(&EXEMPT, &[&realm], &ExemptRequest { user, client })).await?;
             operator.output.print(&json!({ "spared": subject }), |exempted| {

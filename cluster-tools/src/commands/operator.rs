@@ -49,7 +49,8 @@ impl OperatorContext {
         confirmation.confirm(question)
     }
 
-    /// Returns the entry of the list `field` that `is_target` identifies, for objects that the API only returns in lists.
+    /// Returns the entry of the list `field` that `is_target` identifies, for objects that the API only returns in
+    /// lists.
     pub(super) async fn find_listed(
         &self,
         (list, field): (ApiCall, &str),

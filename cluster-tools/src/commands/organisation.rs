@@ -56,7 +56,7 @@ pub(crate) struct OrganisationArgs {
 #[derive(Args)]
 pub(crate) struct CreateOrganisationArgs {
     #[command(flatten)]
-    of: OrganisationArgs,
+    target: OrganisationArgs,
     /// Name shown on the sign-in page.
     #[arg(long, value_name = "TEXT")]
     name: String,
@@ -74,7 +74,7 @@ pub(crate) struct CreateOrganisationArgs {
 #[derive(Args)]
 pub(crate) struct UpdateOrganisationArgs {
     #[command(flatten)]
-    of: OrganisationArgs,
+    target: OrganisationArgs,
     /// Name shown on the sign-in page.
     #[arg(long, value_name = "TEXT")]
     name: Option<String>,
@@ -93,7 +93,7 @@ pub(crate) struct UpdateOrganisationArgs {
 #[derive(Args)]
 pub(crate) struct DeleteOrganisationArgs {
     #[command(flatten)]
-    of: OrganisationArgs,
+    target: OrganisationArgs,
     /// Keep the identity source enabled.
     #[arg(long, alias = "keep-identity-manager")]
     keep_source: bool,
@@ -138,14 +138,14 @@ fn read_logo(path: Option<&Path>) -> Result<Option<String>, CliError> {
 }
 
 async fn create_or_replace(operator: &OperatorContext, args: CreateOrganisationArgs) -> Result<(), CliError> {
-    let CreateOrganisationArgs { of: target, name, domains, source, logo_file } = args;
+    let CreateOrganisationArgs { target, name, domains, source, logo_file } = args;
     let logo = read_logo(logo_file.as_deref())?;
     let body = json!({ "name": name, "domains": domains, "identity_manager": source, "logo": logo });
     operator.call_and_report(target.build_save_call(&body), format!("{} is an organisation", target.group)).await
 }
 
 async fn update(operator: &OperatorContext, args: UpdateOrganisationArgs) -> Result<(), CliError> {
-    let UpdateOrganisationArgs { of: target, name, domains, source, logo_file } = args;
+    let UpdateOrganisationArgs { target, name, domains, source, logo_file } = args;
     if name.is_none() && domains.is_empty() && source.is_none() && logo_file.is_none() {
         return Err(empty_update_error("organisation update"));
     }
@@ -163,8 +163,8 @@ async fn update(operator: &OperatorContext, args: UpdateOrganisationArgs) -> Res
 pub(crate) async fn run(operator: &OperatorContext, command: OrganisationCommand) -> Result<(), CliError> {
     match command {
         OrganisationCommand::Create(args) => {
-            if args.of.find(operator).await?.is_some() {
-                return Err(already_exists_error(&args.of.label(), "organisation"));
+            if args.target.find(operator).await?.is_some() {
+                return Err(already_exists_error(&args.target.label(), "organisation"));
             }
             create_or_replace(operator, args).await
         }
@@ -181,7 +181,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: OrganisationCommand
             operator.call_and_show(ApiCall::new(&ORGANISATIONS, &[&realm]), table).await
         }
         OrganisationCommand::Delete(DeleteOrganisationArgs {
-            of: OrganisationArgs { realm, group },
+            target: OrganisationArgs { realm, group },
             keep_source,
             confirmation,
         }) => {

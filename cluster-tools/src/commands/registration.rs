@@ -78,7 +78,7 @@ struct RegistrationSelectorArgs {
 #[derive(Args)]
 pub(crate) struct ApproveRegistrationArgs {
     #[command(flatten)]
-    which: RegistrationSelectorArgs,
+    selector: RegistrationSelectorArgs,
     /// Label for the account, as NAME, NAME=VALUE or PREFIX/NAME=VALUE; can be repeated.
     #[arg(long = "label", value_name = "LABEL", value_parser = parse_label)]
     labels: Vec<Label>,
@@ -87,7 +87,7 @@ pub(crate) struct ApproveRegistrationArgs {
 #[derive(Args)]
 pub(crate) struct RejectRegistrationArgs {
     #[command(flatten)]
-    which: RegistrationSelectorArgs,
+    selector: RegistrationSelectorArgs,
     /// Reason for the rejection, which is sent to the applicant.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     reason: String,
@@ -186,11 +186,11 @@ pub(crate) async fn run(operator: &OperatorContext, command: RegistrationCommand
         RegistrationCommand::Show(args) => {
             operator.call_and_show(ApiCall::new(&SHOW, &args.path_params()), render_registration).await
         }
-        RegistrationCommand::Approve(ApproveRegistrationArgs { which: selector, labels }) => {
+        RegistrationCommand::Approve(ApproveRegistrationArgs { selector, labels }) => {
             let body = ApproveRegistrationRequest { labels: labels.into_iter().map(JsonObject).collect() };
             decide(operator, selector, |path| ApiCall::with_body(&APPROVE, path, &body)).await
         }
-        RegistrationCommand::Reject(RejectRegistrationArgs { which: selector, reason, silent }) => {
+        RegistrationCommand::Reject(RejectRegistrationArgs { selector, reason, silent }) => {
             let body = RejectRegistrationRequest { reason, silent };
             decide(operator, selector, |path| ApiCall::with_body(&REJECT, path, &body)).await
         }

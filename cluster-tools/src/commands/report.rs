@@ -58,12 +58,12 @@ pub(crate) struct AccessReportArgs {
     /// Realm ID.
     realm: String,
     #[command(flatten)]
-    about: AccessSubjectArgs,
+    subject: AccessSubjectArgs,
     /// Show groups and application roles as they were at this time, or at the end of this date.
     #[arg(long, value_name = "TIME", value_parser = parse_until)]
     at: Option<EpochMillis>,
     #[command(flatten)]
-    form: ReportFormatArgs,
+    report_format: ReportFormatArgs,
 }
 
 #[derive(Args)]
@@ -71,13 +71,13 @@ pub(crate) struct ReportArgs {
     /// Realm ID.
     realm: String,
     #[command(flatten)]
-    form: ReportFormatArgs,
+    report_format: ReportFormatArgs,
 }
 
 #[derive(Args)]
 pub(crate) struct PeriodReportArgs {
     #[command(flatten)]
-    of: ReportArgs,
+    common: ReportArgs,
     /// Number of days to cover. Default: 30, or 180 for unused accounts and clients.
     #[arg(long, value_name = "DAYS")]
     days: Option<u32>,
@@ -154,23 +154,23 @@ pub(super) async fn show(
 }
 
 pub(crate) async fn run_access(operator: &OperatorContext, args: AccessReportArgs) -> Result<(), CliError> {
-    let AccessSubjectArgs { user, group, application, role, scope } = &args.about;
+    let AccessSubjectArgs { user, group, application, role, scope } = &args.subject;
     let filters = [("user", user), ("group", group), ("application", application), ("role", role), ("scope", scope)];
     let call = || {
         let call = ApiCall::new(&REPORT, &[&args.realm, "access"])
             .query_opt("at_ms", args.at.map(|EpochMillis(ms)| ms.saturating_sub(1)));
         filters.iter().fold(call, |call, (name, value)| call.query_opt(name, value.as_ref()))
     };
-    show(operator, args.form, call).await
+    show(operator, args.report_format, call).await
 }
 
 pub(crate) async fn run(operator: &OperatorContext, command: ReportCommand) -> Result<(), CliError> {
-    let (name, PeriodReportArgs { of: common, days }) = match command {
+    let (name, PeriodReportArgs { common, days }) = match command {
         ReportCommand::Usage(args) => ("usage", args),
         ReportCommand::Tokens(args) => ("tokens", args),
         ReportCommand::UnusedAccounts(args) => ("unused-accounts", args),
         ReportCommand::UnusedClients(args) => ("unused-clients", args),
-        ReportCommand::Weak(common) => ("weak", PeriodReportArgs { of: common, days: None }),
+        ReportCommand::Weak(common) => ("weak", PeriodReportArgs { common, days: None }),
     };
-    show(operator, common.form, || ApiCall::new(&REPORT, &[&common.realm, name]).query_opt("days", days)).await
+    show(operator, common.report_format, || ApiCall::new(&REPORT, &[&common.realm, name]).query_opt("days", days)).await
 }

@@ -78,7 +78,7 @@ pub(crate) struct ShowReviewArgs {
     #[command(flatten)]
     campaign: ReviewArgs,
     #[command(flatten)]
-    form: ReportFormatArgs,
+    report_format: ReportFormatArgs,
 }
 
 #[derive(Args)]
@@ -183,7 +183,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> R
             };
             operator.call_and_show(ApiCall::new(&REVIEWS, &[&realm]), table).await
         }
-        ReviewCommand::Show(ShowReviewArgs { campaign: ReviewArgs { realm, id }, form: report_format }) => {
+        ReviewCommand::Show(ShowReviewArgs { campaign: ReviewArgs { realm, id }, report_format }) => {
             report::show(operator, report_format, || {
                 ApiCall::new(&REPORT, &[&realm, "review"]).query("review", &id.to_string())
             })

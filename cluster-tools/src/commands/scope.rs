@@ -65,7 +65,7 @@ pub(crate) struct ShowScopeArgs {
 pub(crate) struct UpdateScopeArgs {
     /// Realm ID.
     realm: String,
-    /// Scope ID.
+    /// Numeric ID of the scope, as shown by `list`.
     id: u64,
     /// Description of what the scope allows, as shown on the consent page.
     #[arg(long, value_name = "TEXT")]
@@ -85,7 +85,7 @@ pub(crate) struct UpdateScopeArgs {
 pub(crate) struct DeleteScopeArgs {
     /// Realm ID.
     realm: String,
-    /// Scope ID.
+    /// Numeric ID of the scope, as shown by `list`.
     id: u64,
     #[command(flatten)]
     confirmation: ConfirmationArgs,

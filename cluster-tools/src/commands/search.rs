@@ -64,7 +64,7 @@ impl SearchArgs {
 }
 
 impl SearchResults {
-    /// Returns the JSON output, with the entries under the key `key`.
+    /// Returns the JSON output, with the entries under `key`.
     pub(super) fn to_json(&self, key: &str) -> Value {
         match &self.next {
             Some(next) => json!({ key: self.entries, "next": next, "total": self.total }),

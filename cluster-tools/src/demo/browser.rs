@@ -35,8 +35,8 @@ impl<'a> Browser<'a> {
         DemoError::UnexpectedResponse { number: self.node.number, request: REQUEST_LABEL, detail: detail.into() }
     }
 
-    /// Follows redirects from a URL, signing in and giving consent, until a redirect points to `target_prefix`. Returns that
-    /// redirect's URL without following it.
+    /// Follows redirects from a URL, signing in and giving consent, until a redirect points to `target_prefix`. Returns
+    /// that redirect's URL without following it.
     pub(super) async fn navigate_until(&mut self, start: Url, target_prefix: &str) -> Result<Url, DemoError> {
         let mut url = start;
         let mut form: Option<Vec<(String, String)>> = None;

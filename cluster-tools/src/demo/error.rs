@@ -170,8 +170,8 @@ impl DemoError {
         }
     }
 
-    /// Wraps a timing-related error in [`Self::MachineTooBusy`] if the processes got too little CPU time, so that it does not
-    /// count against the cluster.
+    /// Wraps a timing-related error in [`Self::MachineTooBusy`] if the processes got too little CPU time, so that it
+    /// does not count against the cluster.
     pub(super) fn with_cpu_usage(self, cpu_usage: CpuUsage) -> Self {
         if self.is_timing_related() && cpu_usage.is_starved() {
             Self::MachineTooBusy { cpu_usage, cause: Box::new(self) }

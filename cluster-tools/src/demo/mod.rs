@@ -120,7 +120,8 @@ fn signal_outcome(signal: &'static str, steps_finished: bool) -> Result<(), Box<
     if steps_finished { Ok(()) } else { Err(DemoStepError::boxed("", DemoError::Interrupted(signal))) }
 }
 
-/// Runs the demo steps, then sets `steps_finished` and keeps the nodes running. Returns only with `--check` or on an error.
+/// Runs the demo steps, then sets `steps_finished` and keeps the nodes running. Returns only with `--check` or on an
+/// error.
 async fn run_and_keep_alive(
     args: &DemoArgs,
     cluster: &mut DemoCluster,

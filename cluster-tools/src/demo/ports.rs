@@ -24,8 +24,8 @@ pub(crate) struct NodePorts {
     pub(super) voms: u16,
 }
 
-/// Keeps ports from being chosen again until it is dropped, also while no node listens: during a restore, or a restart. A program
-/// that binds such a port by its number with `SO_REUSEADDR` still gets it, as the node does.
+/// Keeps ports from being chosen again until it is dropped, also while no node listens: during a restore, or a restart.
+/// A program that binds such a port by its number with `SO_REUSEADDR` still gets it, as the node does.
 pub(crate) struct PortReservation(Vec<TcpSocket>);
 
 impl NodePorts {
@@ -63,8 +63,8 @@ fn random_port() -> u16 {
     PORT_RANGE.start + random % (PORT_RANGE.end - PORT_RANGE.start)
 }
 
-/// Binds a socket that never listens. Binding without `SO_REUSEADDR` fails if the address is in use or reserved. Setting the option
-/// afterwards lets the node's listener, which sets it too, share the address.
+/// Binds a socket that never listens. Binding without `SO_REUSEADDR` fails if the address is in use or reserved.
+/// Setting the option afterwards lets the node's listener, which sets it too, share the address.
 fn bind_placeholder(address: SocketAddr) -> io::Result<TcpSocket> {
     let socket = TcpSocket::new_v4()?;
     socket.bind(address)?;

@@ -1,4 +1,5 @@
-//! Migration from another server: its data is read into a [`ImportPlan`], which is sent to a node and produces a [`ImportReport`].
+//! Migration from another server: its data is read into a [`ImportPlan`], which is sent to a node and produces a
+//! [`ImportReport`].
 //!
 //! The source is read completely before anything is written, so that a problem with the source as a whole stops the
 //! import in time.

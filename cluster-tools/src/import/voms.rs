@@ -355,7 +355,8 @@ fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
     }
 }
 
-/// Reads the dump and builds the import plan. `users_by_label` maps label names and values to the IDs of the realm's users.
+/// Reads the dump and builds the import plan. `users_by_label` maps label names and values to the IDs of the realm's
+/// users.
 ///
 /// # Errors
 /// When the dump can't be read, or is not from VOMS Admin.

@@ -16,8 +16,8 @@ use crate::metrics::ConnectionMetrics;
 /// connection closes only when its task next runs, so on a busy machine a listener that did not wait could exceed its
 /// caps by hundreds of connections.
 pub const MAX_CLOSING: usize = 16;
-/// How long one call of [`ConnectionLimiter::accept`] waits for evicted connections to close. The wait is bounded so that a
-/// connection that stays open cannot stall the listener.
+/// How long one call of [`ConnectionLimiter::accept`] waits for evicted connections to close. The wait is bounded so
+/// that a connection that stays open cannot stall the listener.
 const CLOSING_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Limits on the number of open connections.
@@ -25,7 +25,7 @@ const CLOSING_TIMEOUT: Duration = Duration::from_secs(1);
 pub struct ConnectionCaps {
     /// The limit for all open connections together.
     pub total: usize,
-    /// The limit for connections from one [`SourceLimitReached`].
+    /// The limit for connections from one [`SourceAddress`].
     pub per_source: usize,
     /// The limit for connections from one source that have not sent a request yet.
     pub fresh: usize,

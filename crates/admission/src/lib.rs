@@ -1,8 +1,8 @@
 //! Admission control: limits on connections, on failed authentications, and on requests.
 //!
-//! This crate does no I/O. A [`ConnectionLimiter`] counts connections by [`SourceAddress`] and selects the connection to evict for a new
-//! one; the owner of that connection closes it. A [`Throttle`] counts failed authentications by source address and by
-//! the account or client they targeted. [`RateLimiter`] counts the requests of admitted callers.
+//! This crate does no I/O. A [`ConnectionLimiter`] counts connections by [`SourceAddress`] and selects the connection
+//! to evict for a new one; the owner of that connection closes it. A [`Throttle`] counts failed authentications by
+//! source address and by the account or client they targeted. [`RateLimiter`] counts the requests of admitted callers.
 
 mod address;
 mod connection_limiter;

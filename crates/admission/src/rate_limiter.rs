@@ -1,8 +1,9 @@
 //! Cluster-wide rate limiting: counts each caller's requests in the last minute across all nodes.
 //!
-//! Each node counts the requests it receives and periodically learns the other nodes' counts ([`RateLimiter::export_counts`],
-//! [`RateLimiter::merge_counts`]). Requests that reach other nodes between two exchanges are not seen immediately, but they count as
-//! soon as they are reported, so a caller cannot exploit the delay for long.
+//! Each node counts the requests it receives and periodically learns the other nodes' counts
+//! ([`RateLimiter::export_counts`], [`RateLimiter::merge_counts`]). Requests that reach other nodes between two
+//! exchanges are not seen immediately, but they count as soon as they are reported, so a caller cannot exploit the
+//! delay for long.
 
 use std::collections::HashMap;
 use std::fmt::Write as _;

@@ -138,7 +138,8 @@ impl Throttle {
         failures.weight.saturating_sub(elapsed.saturating_mul(u64::from(self.limits.per_minute)))
     }
 
-    /// Records an invalid credential. `principal` is the targeted account or client, or `None` if the name does not exist.
+    /// Records an invalid credential. `principal` is the targeted account or client, or `None` if the name does not
+    /// exist.
     pub fn record_failure(&self, source: SourceAddress, principal: Option<PrincipalHash>) {
         self.record_failure_at(source, principal, Instant::now());
     }

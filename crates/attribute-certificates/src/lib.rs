@@ -1,8 +1,8 @@
 //! VOMS attribute certificates, from which grid sites learn a user's groups and roles.
 //!
-//! [`AttributeCertificateSigner`] issues them, [`AttributeCertificate`] parses and verifies them, and [`ProxyCertificate`] carries them to a site.
-//! [`X500Name`] is a distinguished name in the formats that site configuration files and software use; [`format_lsc`] and
-//! [`format_vomses_line`] generate those files.
+//! [`AttributeCertificateSigner`] issues them, [`AttributeCertificate`] parses and verifies them, and
+//! [`ProxyCertificate`] carries them to a site. [`X500Name`] is a distinguished name in the formats that site
+//! configuration files and software use; [`format_lsc`] and [`format_vomses_line`] generate those files.
 
 mod content;
 mod csr;

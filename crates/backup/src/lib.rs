@@ -8,8 +8,8 @@
 //! <cluster id>/log/<name>                      a segment of the log
 //! ```
 //!
-//! A backup is created by a [`BackupPacker`] and written by an [`BackupUpload`]. [`BackupTarget::load_catalogue`] lists it, [`verify`] reads
-//! all of it back, and [`open_part`] returns its plaintext.
+//! A backup is created by a [`BackupPacker`] and written by an [`BackupUpload`]. [`BackupTarget::load_catalogue`] lists
+//! it, [`verify()`] reads all of it back, and [`open_part`] returns its plaintext.
 
 mod age;
 mod catalogue;

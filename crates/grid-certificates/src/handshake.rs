@@ -21,8 +21,9 @@ use crate::limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES};
 /// certificate's key, regardless of the issuer.
 ///
 /// This lets the response to a request explain why a client is rejected, which a failed handshake cannot. **An
-/// established connection is not yet authenticated**: pass `peer_certificates()` to [`crate::TrustedCas::validate_client`] for
-/// every request, including after a resumed handshake, which bypasses this verifier.
+/// established connection is not yet authenticated**: pass `peer_certificates()` to
+/// [`crate::TrustedCas::validate_client`] for every request, including after a resumed handshake, which bypasses this
+/// verifier.
 ///
 /// A client is rejected during the handshake if its proof would be worthless because its key is too small or of an
 /// unknown type: see [`handshake_rejection`].

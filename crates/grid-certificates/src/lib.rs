@@ -6,7 +6,8 @@
 //!
 //! - [`KeyPossessionVerifier`] plugs into TLS and makes clients prove possession of their key.
 //! - [`CaTrustStore`] holds the current [`TrustedCas`] of such a directory.
-//! - [`TrustedCas::validate_client`] returns the identity behind a certificate chain, or a readable reason for rejecting it.
+//! - [`TrustedCas::validate_client`] returns the identity behind a certificate chain, or a readable reason for
+//!   rejecting it.
 //!
 //! This crate knows nothing about HTTP, accounts, or the contents of the VOMS attributes in proxies.
 

@@ -60,7 +60,8 @@ impl OutgoingClient {
         Self { allowed: allowed.into(), ca_file, tls: OnceCell::new(), slots: SlotPool::new(MIN_DELIVERY_CONNECTIONS) }
     }
 
-    /// Sets the number of connections for [`RequestPurpose::Webhooks`], and the same number for [`RequestPurpose::Subscriptions`].
+    /// Sets the number of connections for [`RequestPurpose::Webhooks`], and the same number for
+    /// [`RequestPurpose::Subscriptions`].
     #[must_use]
     pub fn with_delivery_connections(self, connections: usize) -> Self {
         Self { slots: SlotPool::new(connections), ..self }
@@ -124,8 +125,8 @@ impl OutgoingClient {
         self.request_if(purpose.into(), request, ready(true)).await
     }
 
-    /// Like [`Self::request`], but only if `is_still_wanted` resolves to true. It is awaited immediately before the first
-    /// byte of the request is written, after the wait for a slot and the TLS handshake, which can take seconds.
+    /// Like [`Self::request`], but only if `is_still_wanted` resolves to true. It is awaited immediately before the
+    /// first byte of the request is written, after the wait for a slot and the TLS handshake, which can take seconds.
     ///
     /// # Errors
     /// [`FetchError::Cancelled`] if it resolves to false; otherwise see [`FetchError`].

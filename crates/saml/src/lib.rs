@@ -1,8 +1,8 @@
 //! The SAML 2.0 wire format: messages, metadata, and the parts of XML Signature and XML Encryption that SAML needs.
 //!
 //! A document is parsed once, and the element whose signature is verified is the element that is read. References are
-//! never resolved: a signature is valid only for its parent element. `docs/internals/adr/0053-saml-verifier.md` explains why this
-//! is not left to a library.
+//! never resolved: a signature is valid only for its parent element.
+//! `docs/internals/adr/0053-own-saml-signature-verifier.md` explains why this is not left to a library.
 //!
 //! This crate knows nothing about accounts, does not read the clock, and opens no files or connections. Times are
 //! seconds since the Unix epoch.

@@ -1,6 +1,7 @@
 //! Streams the metadata of one identity provider or of a whole federation, holding one entity in memory at a time.
 //!
-//! A document is read twice. [`verify`] hashes its canonical form, and only then does [`read_idps`] return its contents.
+//! A document is read twice. [`verify`] hashes its canonical form, and only then does [`read_idps`] return its
+//! contents.
 
 use std::io::BufRead;
 

@@ -72,7 +72,7 @@ pub(crate) struct SignedDigest {
 }
 
 impl SignedDigest {
-    /// Verifies a `InvalidSignature` inside `parent`, of which only the start tag needs to be known. If `is_document` is set,
+    /// Verifies a `Signature` inside `parent`, of which only the start tag needs to be known. If `is_document` is set,
     /// the reference may also be empty.
     pub(crate) fn from_signature(
         signature: &Element,

@@ -1,7 +1,7 @@
 //! Ships the log between two full backups to the target, in segments.
 //!
-//! Segments need no confirmation by a quorum: they hold only committed entries, which every later leader has too, and segments may
-//! overlap. Without a quorum, this node's disk may be the only copy of the last acknowledged writes.
+//! Segments need no confirmation by a quorum: they hold only committed entries, which every later leader has too, and
+//! segments may overlap. Without a quorum, this node's disk may be the only copy of the last acknowledged writes.
 
 use raft_store::backup::{LogCopy, LogCopyError};
 use raft_store_core::{Freshness, StoreRequest};
@@ -78,7 +78,8 @@ impl BackupWorker {
                 }
                 Err(error) => return Err(error.into()),
             };
-            // The local state is at least as new as the piece, so no entry goes to a target or recipient that was removed before it.
+            // The local state is at least as new as the piece, so no entry goes to a target or recipient that was
+            // removed before it.
             if !self.is_schedule_current().await? {
                 return Ok(false);
             }

@@ -36,7 +36,8 @@ use crate::runtime::{self, NodeControls};
 use crate::store;
 
 /// The log filter: warnings, plus the reasons why requests are rejected, which application developers need.
-const LOG_FILTER: &str = "warn,woad_oauth=info,woad_pages=info,woad_ui=info,woad_http::bearer=info";
+const LOG_FILTER: &str =
+    "warn,woad_oauth=info,woad_pages=info,woad_console::requests=info,woad_ui=info,woad_http::bearer=info";
 
 /// The arguments of `woad dev`.
 #[derive(Clone, Debug, Default, Args)]

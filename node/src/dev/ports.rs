@@ -10,8 +10,8 @@ use super::DevError;
 /// The number of ports to try before giving up.
 const MAX_ATTEMPTS: usize = 20;
 
-/// Reserves a free port until the process ends. Linux assigns a bound port to no other socket, and lets the node's listener
-/// share it, because both set `SO_REUSEADDR` and this socket never listens.
+/// Reserves a free port until the process ends. Linux assigns a bound port to no other socket, and lets the node's
+/// listener share it, because both set `SO_REUSEADDR` and this socket never listens.
 fn reserve() -> io::Result<u16> {
     let socket = TcpSocket::new_v4()?;
     socket.set_reuseaddr(true)?;

@@ -90,12 +90,13 @@ trait Job: Default + Send + 'static {
     const INTERVAL: Duration;
 
     /// Does the work that is due. It may take any time and wait for other servers without delaying other jobs. Once
-    /// [`JobContext::is_cancelled`] is true it should return soon, and it is dropped [shortly afterwards](runner::STOP_GRACE_PERIOD).
+    /// [`JobContext::is_cancelled`] is true it should return soon, and it is dropped [shortly
+    /// afterwards](runner::STOP_GRACE_PERIOD).
     fn run_round(&mut self, ctx: &JobContext) -> impl Future<Output = ()> + Send;
 }
 
-/// Runs all jobs until `stop` is cancelled. Stopping takes at most half a second, or [`DRAIN_TIMEOUT`] while messages are being
-/// sent.
+/// Runs all jobs until `stop` is cancelled. Stopping takes at most half a second, or [`DRAIN_TIMEOUT`] while messages
+/// are being sent.
 pub async fn run(
     services: Services,
     member: Arc<dyn ClusterMember>,

@@ -1,4 +1,4 @@
-//! Binds the group names that release 0.3 stored to ids, and logs the references that do not resolve.
+//! Binds the group names that release 0.3 stored to IDs, and logs the references that do not resolve.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -2,8 +2,8 @@
 //! token.
 //!
 //! A warning or an error, and all lines buffered before it, is written before the call returns. Other lines are written
-//! by a background thread within [`FLUSH_DELAY`], so a process that is killed may lose its last lines. Logging faster than the
-//! log's reader consumes blocks, as it would without the buffer.
+//! by a background thread within [`FLUSH_DELAY`], so a process that is killed may lose its last lines. Logging faster
+//! than the log's reader consumes blocks, as it would without the buffer.
 
 use std::io::{self, Write};
 use std::sync::Arc;

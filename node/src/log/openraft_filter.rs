@@ -1,8 +1,8 @@
 //! Drops the openraft log lines that would bury the useful ones.
 //!
-//! openraft logs an error for each request or heartbeat that is in flight when it stops, even if the stop was requested. When it
-//! stops because of a failure, it logs the cause in other lines, which are kept. It also logs a warning for each attempt to reach
-//! a follower that is down, many times a second.
+//! openraft logs an error for each request or heartbeat that is in flight when it stops, even if the stop was
+//! requested. When it stops because of a failure, it logs the cause in other lines, which are kept. It also logs a
+//! warning for each attempt to reach a follower that is down, many times a second.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -68,7 +68,7 @@ fn event_message(event: &Event<'_>) -> String {
 /// Returns whether a message only reports that Raft has stopped. The messages are in openraft's `raft/raft_inner.rs`,
 /// `raft/stream_append.rs` and `core/heartbeat/worker.rs`.
 fn is_shutdown_message(message: &str) -> bool {
-    // `FatalApplyError::Stopped`, as opposed to a storage error or a panic.
+    // `Fatal::Stopped`, as opposed to a storage error or a panic.
     message.ends_with(": raft stopped")
         // Follows a line with the cause.
         || message.starts_with("failed to receive from RaftCore")

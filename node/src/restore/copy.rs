@@ -78,8 +78,8 @@ pub(super) struct RestoreReport {
     pub(super) write_seconds: f64,
 }
 
-/// The file for a [`RestoreReport`]. It is created before the restore, so that nothing is restored if it cannot be written. It
-/// is removed if it is dropped without a report.
+/// The file for a [`RestoreReport`]. It is created before the restore, so that nothing is restored if it cannot be
+/// written. It is removed if it is dropped without a report.
 pub(super) struct ReportFile(Option<(PathBuf, File)>);
 
 impl ReportFile {

@@ -44,7 +44,8 @@ pub(super) fn write_level(level: ClusterLevel, out: &mut impl Write) -> io::Resu
     )
 }
 
-/// Warns of other clusters with newer backups at the same target: an earlier restore of `restored` may have created them.
+/// Warns of other clusters with newer backups at the same target: an earlier restore of `restored` may have created
+/// them.
 pub(super) fn write_newer_clusters(
     catalogue: &BackupCatalogue,
     restored: &IncarnationBackups,

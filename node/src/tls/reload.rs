@@ -66,7 +66,8 @@ pub struct CertificateReloader {
 }
 
 impl CertificateReloader {
-    /// Reads the files for the first time. Notifying `reload_signal` reloads them without waiting for the next check (SIGHUP).
+    /// Reads the files for the first time. Notifying `reload_signal` reloads them without waiting for the next check
+    /// (SIGHUP).
     ///
     /// # Errors
     /// When the files cannot be read or are invalid.

@@ -51,7 +51,7 @@ const MAX_ENTRIES_PER_STEP: usize = 256;
 /// An [`AbortError`], to be passed on with `?`.
 pub fn init_cluster_level(tx: &mut Tx<'_>) -> Result<(), AbortError> {
     tx.raise_level(ClusterLevel::SUPPORTED);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Backfills>(
         INITIAL_LEVEL_KEY,
         BackfillRow { initial_level: ClusterLevel::SUPPORTED.0, ..BackfillRow::default() },

@@ -295,7 +295,7 @@ pub struct NodeHealth {
     pub recovered: bool,
     /// The leader, if known.
     pub leader: Option<u64>,
-    /// Time since this node sent its last successful `ReadIndexClient`; `None` if there has been none since startup. A quorum
+    /// Time since this node sent its last successful `ReadIndex`; `None` if there has been none since startup. A quorum
     /// acknowledged the leader after that request was sent, however late the responses arrived.
     pub quorum_age: Option<Duration>,
     /// The number of committed entries that are not applied yet.

@@ -1,6 +1,6 @@
-//! Identifies the log entries that are rejected on a nearly full disk (docs/internals/store.md, rule 17): those that create
-//! records. Entries that revoke, update or delete records are accepted, so that revocation, deletion, the sweep and
-//! membership changes continue, using the disk reserve.
+//! Identifies the log entries that are rejected on a nearly full disk (docs/internals/store.md, rule 17): those that
+//! create records. Entries that revoke, update or delete records are accepted, so that revocation, deletion, the sweep
+//! and membership changes continue, using the disk reserve.
 
 use std::collections::BTreeSet;
 

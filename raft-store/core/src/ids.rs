@@ -67,8 +67,9 @@ number!(
 impl Revision {
     /// The revision of the rows, markers and epochs that the current transaction has written, until it commits.
     ///
-    /// It is greater than every committed revision and the same for all of the transaction's writes, as the revision of the
-    /// commit will be. A comparison of two revisions therefore gives the same result inside the transaction as after it.
+    /// It is greater than every committed revision and the same for all of the transaction's writes, as the revision of
+    /// the commit will be. A comparison of two revisions therefore gives the same result inside the transaction as
+    /// after it.
     pub const UNCOMMITTED: Self = Self(u64::MAX);
 
     /// Returns whether this is the revision of a commit. Only a committed revision identifies a row's content, so a

@@ -1,8 +1,9 @@
 //! Deliberate bugs for test-only builds, one per process, which prove that the fault-injection tests can fail.
 //!
-//! A build without the `mutants` feature contains none of them: [`Mutant::is_active`] is then `false` at compile time. With
-//! the feature, the environment variable [`MUTANT_ENV_VAR`] selects the mutant; if it is unset, the build behaves normally.
-//! `tests/simulation/mutants.txt` and `tests/chaos/mutants.txt` list the scenario or seed that catches each mutant.
+//! A build without the `mutants` feature contains none of them: [`Mutant::is_active`] is then `false` at compile time.
+//! With the feature, the environment variable [`MUTANT_ENV_VAR`] selects the mutant; if it is unset, the build behaves
+//! normally. `tests/simulation/mutants.txt` and `tests/chaos/mutants.txt` list the scenario or seed that catches each
+//! mutant.
 
 /// The environment variable that selects the process's mutant by its [`Mutant::name`].
 pub const MUTANT_ENV_VAR: &str = "RAFT_STORE_MUTANT";

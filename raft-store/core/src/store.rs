@@ -58,7 +58,8 @@ impl<A> TxDecision<A> {
 /// How fresh a view must be (store.md 13, 14).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
-    /// Sees everything acknowledged on any node before the call. Fails with [`StoreError::Unavailable`] without a quorum.
+    /// Sees everything acknowledged on any node before the call. Fails with [`StoreError::Unavailable`] without a
+    /// quorum.
     Linearizable,
     /// Sees at least this revision.
     AtLeast(Revision),
@@ -190,8 +191,8 @@ impl Store {
     /// linearizable.
     ///
     /// # Errors
-    /// [`StoreError::OutcomeUnknown`] when the outcome could not be determined in time. After any other error, nothing was
-    /// written.
+    /// [`StoreError::OutcomeUnknown`] when the outcome could not be determined in time. After any other error, nothing
+    /// was written.
     pub async fn transact<A: Send>(
         &self,
         cx: &StoreRequest,

@@ -48,8 +48,8 @@ pub trait Index: 'static {
     /// Whether each key can belong to only one record.
     const UNIQUE: bool;
     /// The cluster level from which the index is maintained. If it is above the table's level, a job backfills the
-    /// existing records, and the index cannot be read until that has finished (see [`crate::backfill`]). Such an index must
-    /// not be unique.
+    /// existing records, and the index cannot be read until that has finished (see [`crate::backfill`]). Such an index
+    /// must not be unique.
     const SINCE: ClusterLevel = <Self::Table as Table>::SINCE;
     /// Returns the index keys of a record.
     fn keys(key: &<Self::Table as Table>::Key, row: &<Self::Table as Table>::Row) -> Vec<Self::Key>;

@@ -135,8 +135,8 @@ impl<'a> Tx<'a> {
     /// Creates a record.
     ///
     /// # Errors
-    /// The inner result is [`DuplicateKeyError`] when a live record has the same key or unique index key; nothing is written then.
-    /// The outer result is an [`AbortError`], to be propagated with `?`.
+    /// The inner result is [`DuplicateKeyError`] when a live record has the same key or unique index key; nothing is
+    /// written then. The outer result is an [`AbortError`], to be propagated with `?`.
     pub fn insert<T: Table>(&mut self, key: T::Key, row: T::Row) -> Result<Result<(), DuplicateKeyError>, AbortError> {
         if self.get::<T>(&key)?.is_some() {
             return Ok(Err(DuplicateKeyError { index: T::NAME }));
@@ -147,8 +147,8 @@ impl<'a> Tx<'a> {
     /// Creates or replaces a record, and updates its index entries and the epochs of its sets.
     ///
     /// # Errors
-    /// The inner result is [`DuplicateKeyError`] when another live record has the same unique index key; nothing is written then.
-    /// The outer result is an [`AbortError`], to be propagated with `?`.
+    /// The inner result is [`DuplicateKeyError`] when another live record has the same unique index key; nothing is
+    /// written then. The outer result is an [`AbortError`], to be propagated with `?`.
     #[allow(clippy::needless_pass_by_value, reason = "writing a record consumes it")]
     pub fn put<T: Table>(&mut self, key: T::Key, row: T::Row) -> Result<Result<(), DuplicateKeyError>, AbortError> {
         if self.level() < T::SINCE {

@@ -114,7 +114,7 @@ pub mod mutation {
         /// Removes the body of an audit event.
         #[prost(message, tag = "9")]
         AuditErase(super::AuditErase),
-        /// Removes an epoch or a marker. Written from level [`PEOPLE`](crate::Level::RELEASE_0_3) on.
+        /// Removes an epoch or a marker. Written from level [`RELEASE_0_3`](crate::ClusterLevel::RELEASE_0_3) on.
         #[prost(bytes = "vec", tag = "10")]
         Forget(Vec<u8>),
     }

@@ -119,8 +119,8 @@ pub(crate) fn load_status(read: &impl Read) -> Result<AgreementStatus, AbortErro
     Ok(AgreementStatus { round: Some(round), verified, quarantine_reason: None })
 }
 
-/// Starts a round, or returns a pending round to join instead: one younger than [`ROUND_JOIN_WINDOW_MS`] that the caller has not
-/// missed.
+/// Starts a round, or returns a pending round to join instead: one younger than [`ROUND_JOIN_WINDOW_MS`] that the
+/// caller has not missed.
 pub(crate) fn begin_round(
     tx: &mut Tx<'_>,
     reason: &str,
@@ -145,7 +145,7 @@ pub(crate) fn begin_round(
         verified_index: previous.verified.0,
         verified_ms: previous.verified.1.0,
     };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Rounds>((), row)?;
     Ok(None)
 }

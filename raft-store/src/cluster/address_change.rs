@@ -1,6 +1,6 @@
-//! Handles a change of a member's peer address (docs/internals/adr/0038). The other members would keep calling the old address,
-//! so the member announces the new one to any member it can reach. That member checks that the new address responds
-//! before the cluster records it.
+//! Handles a change of a member's peer address (docs/internals/adr/0038). The other members would keep calling the old
+//! address, so the member announces the new one to any member it can reach. That member checks that the new address
+//! responds before the cluster records it.
 
 use std::time::Duration;
 

@@ -147,7 +147,7 @@ impl ClusterControl for Cluster {
                 } else {
                     peer_info.map(|peer_info| peer_info.version)
                 },
-                lost_data: self.gate.is_behind(*id),
+                lost_data: self.gate.has_lost_entries(*id),
             }
         });
         let position = self.shared.progress.lock().position;

@@ -20,7 +20,7 @@ pub(crate) enum NodeState {
     /// The node was removed, and all nodes reject it.
     Removed,
     /// The node is a permanent learner: it serves reads and never votes. Written from
-    /// [`UnsupportedLevel::READ_REPLICAS`](raft_store_core::Level::READ_REPLICAS) on.
+    /// [`ClusterLevel::READ_REPLICAS`](raft_store_core::ClusterLevel::READ_REPLICAS) on.
     ReadReplica,
 }
 
@@ -58,7 +58,7 @@ pub(crate) struct NodeRow {
     #[prost(uint64, tag = "3")]
     pub(crate) since_ms: u64,
     /// The node that this one was admitted to replace; 0 for none. Written from
-    /// [`UnsupportedLevel::READ_REPLICAS`](raft_store_core::Level::READ_REPLICAS) on.
+    /// [`ClusterLevel::READ_REPLICAS`](raft_store_core::ClusterLevel::READ_REPLICAS) on.
     #[prost(uint64, tag = "4")]
     pub(crate) replaces: u64,
 }
@@ -120,7 +120,7 @@ fn put(tx: &mut Tx<'_>, id: u64, address: &str, state: NodeState) -> Result<(), 
 }
 
 fn put_row(tx: &mut Tx<'_>, id: u64, row: NodeRow) -> Result<(), AbortError> {
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Nodes>(id, row)?;
     Ok(())
 }
@@ -147,8 +147,8 @@ pub(crate) fn current_node_ids(read: &impl Read) -> Result<Vec<u64>, AbortError>
     Ok(nodes.into_iter().filter(|node| node.state != NodeState::Removed).map(|node| node.id).collect())
 }
 
-/// Records a new node under the next ID and returns that ID. IDs increase and are never reused. `join_options` may differ
-/// from the default only from [`UnsupportedLevel::READ_REPLICAS`](raft_store_core::Level::READ_REPLICAS) on.
+/// Records a new node under the next ID and returns that ID. IDs increase and are never reused. `join_options` may
+/// differ from the default only from [`ClusterLevel::READ_REPLICAS`](raft_store_core::ClusterLevel::READ_REPLICAS) on.
 pub(crate) fn register_node(tx: &mut Tx<'_>, address: &str, join_options: JoinOptions) -> Result<u64, AbortError> {
     let id = list_nodes(tx)?.iter().map(|node| node.id).max().unwrap_or_default() + 1;
     let state = if join_options.read_replica { NodeState::ReadReplica } else { NodeState::Joining };

@@ -20,8 +20,8 @@ impl Cluster {
         node == self.node || self.peers.get_recent(node, self.env.boot_time()).is_some()
     }
 
-    /// Sends a hello to all members and returns those that respond now, including this node. [`is_alive`](Self::is_alive)
-    /// also counts a member that failed a few seconds ago.
+    /// Sends a hello to all members and returns those that respond now, including this node.
+    /// [`is_alive`](Self::is_alive) also counts a member that failed a few seconds ago.
     pub(crate) async fn find_responding_members(&self) -> Vec<u64> {
         let start = self.env.boot_time();
         self.broadcast_hello().await;

@@ -174,7 +174,8 @@ impl Cluster {
         let mut client = self.client(leader, &peer.address);
         let request = proto::TransferLeaderRequest { to: to.unwrap_or_default() };
         let response = client.transfer_leader(request).await;
-        // A leader whose disk hangs cannot record its successor, and reports a failure although the transfer has worked.
+        // A leader whose disk hangs cannot record its successor, and reports a failure although the transfer has
+        // worked.
         let successor = self.raft.server_metrics().borrow_watched().current_leader.filter(|current| *current != leader);
         if response.is_err()
             && let Some(successor) = successor.filter(|successor| to.is_none_or(|to| to == *successor))

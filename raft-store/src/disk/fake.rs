@@ -98,8 +98,8 @@ impl fmt::Debug for FakeDisk {
 }
 
 impl FakeDisk {
-    /// Simulates a crash. `surviving_count` receives the number of unsynced batches and returns how many of the oldest survive.
-    /// Returns the number of batches lost.
+    /// Simulates a crash. `surviving_count` receives the number of unsynced batches and returns how many of the oldest
+    /// survive. Returns the number of batches lost.
     pub fn crash(&self, surviving_count: impl FnOnce(usize) -> usize) -> usize {
         let mut inner = self.0.lock();
         let surviving_count = surviving_count(inner.pending.len()).min(inner.pending.len());

@@ -104,8 +104,8 @@ pub(crate) struct RocksEngine {
 }
 
 impl RocksEngine {
-    /// Opens or creates the database at `path`. A new one gets the column families in `initial_families`. Families for which
-    /// `holds_state` is true are tuned for random reads, the others for sequential reads.
+    /// Opens or creates the database at `path`. A new one gets the column families in `initial_families`. Families for
+    /// which `holds_state` is true are tuned for random reads, the others for sequential reads.
     pub(super) fn open(
         path: &Path,
         initial_families: &[&str],

@@ -124,7 +124,7 @@ impl StoreMetrics {
         self.unknown.inc();
     }
 
-    /// Counts a `ReadIndexClient` request to the leader, which all waiting reads share.
+    /// Counts a `ReadIndex` request to the leader, which all waiting reads share.
     pub(crate) fn record_read_index_round(&self) {
         self.read_index_rounds.inc();
     }

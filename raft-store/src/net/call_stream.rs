@@ -1,4 +1,4 @@
-//! A stream to a peer with one request in flight at a time. Frequent calls (heartbeats, `ReadIndexClient`) reuse it, because
+//! A stream to a peer with one request in flight at a time. Frequent calls (heartbeats, `ReadIndex`) reuse it, because
 //! opening a stream costs both ends more than the call itself.
 
 use tokio::sync::mpsc;

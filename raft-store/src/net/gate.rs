@@ -31,7 +31,7 @@ impl PeerGate {
 
     /// Returns whether the node may call this node.
     pub(crate) fn is_admitted(&self, node: u64) -> bool {
-        !self.removed_nodes.load().removed.contains(&node) && !self.is_behind(node)
+        !self.removed_nodes.load().removed.contains(&node) && !self.has_lost_entries(node)
     }
 
     /// Rejects a node from now on, because its log has lost entries that it had acknowledged (store.md 15).
@@ -44,14 +44,14 @@ impl PeerGate {
     }
 
     /// Returns whether the node was found to have lost acknowledged entries.
-    pub(crate) fn is_behind(&self, node: u64) -> bool {
+    pub(crate) fn has_lost_entries(&self, node: u64) -> bool {
         self.behind.load().contains(&node)
     }
 
     /// Checks whether Raft may send to the node. It may send to a removed node, because a majority may need that node
     /// until its removal is committed.
     pub(crate) fn check_target(&self, node: u64) -> Result<(), tonic::Status> {
-        if self.is_behind(node) { Err(tonic::Status::permission_denied(BEHIND_MESSAGE)) } else { Ok(()) }
+        if self.has_lost_entries(node) { Err(tonic::Status::permission_denied(BEHIND_MESSAGE)) } else { Ok(()) }
     }
 
     /// Checks whether the node may call this node, and returns the gRPC status to send if not.
@@ -93,7 +93,7 @@ mod tests {
         gate.set_removed(BTreeSet::from([2]));
         gate.reject_as_behind(3);
         assert!(gate.check(1).is_ok());
-        assert!(is_removed_status(&gate.check(2).unwrap_err()) && !gate.is_behind(2));
+        assert!(is_removed_status(&gate.check(2).unwrap_err()) && !gate.has_lost_entries(2));
         assert!(is_behind_status(&gate.check(3).unwrap_err()));
         assert!(gate.check_target(2).is_ok() && is_behind_status(&gate.check_target(3).unwrap_err()));
         gate.set_removed(BTreeSet::new());

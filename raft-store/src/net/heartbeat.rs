@@ -1,4 +1,4 @@
-//! Heartbeats, which confirm that a peer still recognises this leader and knows no later one. Every `ReadIndexClient` waits
+//! Heartbeats, which confirm that a peer still recognises this leader and knows no later one. Every `ReadIndex` waits
 //! for a quorum of them.
 //!
 //! A response acknowledges no entry, so it does not wait for recent appends to be synced (docs/internals/adr/0029).

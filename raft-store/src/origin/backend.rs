@@ -376,7 +376,7 @@ impl Backend for ReplicatedBackend {
 }
 
 impl ReplicatedBackend {
-    /// Sends a `ReadIndexClient` to update this replica's freshness. A rejection because too many reads are waiting does not
+    /// Sends a `ReadIndex` to update this replica's freshness. A rejection because too many reads are waiting does not
     /// indicate a lost quorum.
     pub(crate) async fn probe(&self, timeout: Duration) -> Result<(), ReadIndexError> {
         match self.read_index.confirm(timeout).await {

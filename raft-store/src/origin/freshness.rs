@@ -13,7 +13,7 @@ struct ClockReading {
     wall_ms: i64,
 }
 
-/// Tracks the replica's age, measured from the send time of the last successful `ReadIndexClient` that it has applied.
+/// Tracks the replica's age, measured from the send time of the last successful `ReadIndex` that it has applied.
 pub(crate) struct FreshnessTracker {
     env: SharedEnv,
     last: Mutex<Option<ClockReading>>,
@@ -25,7 +25,7 @@ pub(crate) struct FreshnessTracker {
     removed: AtomicBool,
 }
 
-/// The time at which a `ReadIndexClient` was sent.
+/// The time at which a `ReadIndex` was sent.
 #[derive(Clone, Copy)]
 pub(crate) struct SendTime(ClockReading);
 
@@ -40,12 +40,12 @@ impl FreshnessTracker {
         }
     }
 
-    /// Returns the current time. Call this just before sending a `ReadIndexClient`.
+    /// Returns the current time. Call this just before sending a `ReadIndex`.
     pub(crate) fn start_request(&self) -> SendTime {
         SendTime(ClockReading { boot: self.env.boot_time(), wall_ms: self.env.wall_ms() })
     }
 
-    /// Records that the `ReadIndexClient` sent at that time has succeeded, and that its index is applied on this node.
+    /// Records that the `ReadIndex` sent at that time has succeeded, and that its index is applied on this node.
     pub(crate) fn record_success(&self, sent_at: SendTime) {
         let mut last = self.last.lock();
         if last.is_none_or(|last| last.boot < sent_at.0.boot) {
@@ -65,12 +65,12 @@ impl FreshnessTracker {
         self.leader_gone.load(Ordering::Relaxed)
     }
 
-    /// Records that a `ReadIndexClient` timed out.
+    /// Records that a `ReadIndex` timed out.
     pub(crate) fn record_timeout(&self) {
         self.cut_off.store(true, Ordering::Relaxed);
     }
 
-    /// Returns whether the last `ReadIndexClient` got no response.
+    /// Returns whether the last `ReadIndex` got no response.
     pub(crate) fn is_cut_off(&self) -> bool {
         self.cut_off.load(Ordering::Relaxed)
     }

@@ -1,4 +1,4 @@
-//! The leader's side of a `ReadIndexClient` (docs/internals/store.md, rule 13).
+//! The leader's side of a `ReadIndex` (docs/internals/store.md, rule 13).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,7 +29,7 @@ pub(crate) enum LeaderReadError {
     ClocksUnknown,
 }
 
-/// Serves `ReadIndexClient` requests from this node and its followers.
+/// Serves `ReadIndex` requests from this node and its followers.
 #[derive(Clone)]
 pub(crate) struct LeaderReads {
     pub(crate) raft: Raft,

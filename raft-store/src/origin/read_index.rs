@@ -1,4 +1,4 @@
-//! Batches `ReadIndexClient` requests. A read shares only a request that is sent after the read arrived (store.md 13).
+//! Batches `ReadIndex` requests. A read shares only a request that is sent after the read arrived (store.md 13).
 
 use openraft::async_runtime::WatchReceiver;
 use std::error::Error as _;
@@ -37,7 +37,7 @@ use ReadIndexError::NoResponse;
 
 type ReadIndexResult = Result<(u64, SendTime), ReadIndexError>;
 
-/// A handle to the task that sends `ReadIndexClient` requests.
+/// A handle to the task that sends `ReadIndex` requests.
 #[derive(Clone)]
 pub(crate) struct ReadIndexClient {
     requests: mpsc::Sender<oneshot::Sender<ReadIndexResult>>,
@@ -126,7 +126,7 @@ impl ReadIndexClient {
     }
 }
 
-/// An open `ReadIndexClient` stream to a leader.
+/// An open `ReadIndex` stream to a leader.
 struct LeaderStream {
     leader: u64,
     address: String,

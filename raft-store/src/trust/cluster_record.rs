@@ -60,7 +60,8 @@ pub struct ClusterInfo {
 /// Writes the cluster record, with the CA's key sealed.
 ///
 /// # Errors
-/// Inner error: [`ClusterExistsError`]; nothing is written then. Outer error: an [`AbortError`], which the caller must propagate.
+/// Inner error: [`ClusterExistsError`]; nothing is written then. Outer error: an [`AbortError`], which the caller must
+/// propagate.
 pub fn create(tx: &mut Tx<'_>, id: ClusterId, ca: &ClusterCa) -> Result<Result<(), ClusterExistsError>, AbortError> {
     let SealedValue(ca_key_sealed) = tx.seal::<ClusterRecord>(&(), ca.private_key())?;
     let row = ClusterRow {
@@ -116,7 +117,7 @@ pub fn confirm_custody(tx: &mut Tx<'_>) -> Result<bool, AbortError> {
     }
     row.custody_confirmed_ms = tx.now().0;
     let id = row.cluster_id.clone();
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ClusterRecord>((), row)?;
     events::record(tx, events::CUSTODY_CONFIRMED, id, String::new());
     Ok(true)
@@ -199,7 +200,7 @@ fn update_row(tx: &mut Tx<'_>, f: impl FnOnce(&mut ClusterRow)) -> Result<(), Ab
     };
     let mut row = stored.row;
     f(&mut row);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ClusterRecord>((), row)?;
     Ok(())
 }

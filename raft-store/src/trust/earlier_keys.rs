@@ -41,7 +41,7 @@ pub fn archive(tx: &mut Tx<'_>, key: &ClusterKey) -> Result<(), AbortError> {
     }
     let id = u64::from_be_bytes(key.id().0);
     let SealedValue(sealed) = tx.seal::<EarlierKeys>(&id, key.expose())?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<EarlierKeys>(id, EarlierKeyRow { sealed, replaced_ms: tx.now().0 })?;
     Ok(())
 }

@@ -38,7 +38,7 @@ pub struct JoinTokenRow {
     #[prost(string, tag = "4")]
     pub bound_address: String,
     /// Whether the node becomes a read replica. This and the next field are written from
-    /// [`UnsupportedLevel::READ_REPLICAS`](raft_store_core::Level::READ_REPLICAS) on.
+    /// [`ClusterLevel::READ_REPLICAS`](raft_store_core::ClusterLevel::READ_REPLICAS) on.
     #[prost(bool, tag = "5")]
     pub read_replica: bool,
     /// The member that the node replaces; 0 if none.
@@ -80,7 +80,8 @@ pub enum JoinTokenRejection {
 /// Stores a new token that is valid for `lifetime` from now. Returns its expiry time.
 ///
 /// # Errors
-/// Inner error: [`InvalidLifetimeError`]; nothing is written then. Outer error: an [`AbortError`], which the caller must propagate.
+/// Inner error: [`InvalidLifetimeError`]; nothing is written then. Outer error: an [`AbortError`], which the caller
+/// must propagate.
 pub fn create(
     tx: &mut Tx<'_>,
     token: &JoinToken,
@@ -114,7 +115,8 @@ pub fn create(
 /// commit after `Ok`, and must not commit after a rejection. A wrong secret leaves the token unchanged.
 ///
 /// # Errors
-/// Inner error: [`JoinTokenRejection`]; nothing is written then. Outer error: an [`AbortError`], which the caller must propagate.
+/// Inner error: [`JoinTokenRejection`]; nothing is written then. Outer error: an [`AbortError`], which the caller must
+/// propagate.
 pub fn redeem(
     tx: &mut Tx<'_>,
     id: TokenId,

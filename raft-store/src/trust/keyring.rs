@@ -136,7 +136,7 @@ pub(super) fn rewrap(tx: &mut Tx<'_>, id: u32, change: impl FnOnce(&mut Vec<Wrap
     let Some(stored) = tx.get::<DataKeys>(&id)? else { return Err(AbortError::corrupt("the data key is missing")) };
     let mut row = stored.row;
     change(&mut row.wrappings);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<DataKeys>(id, row)?;
     Ok(())
 }
@@ -149,7 +149,7 @@ pub(crate) fn import_key(tx: &mut Tx<'_>, id: u32, wrapping: &WrappedKey) -> Res
     let current = tx.get::<DataKeys>(&id)?.map(|stored| stored.row);
     let (created_ms, state) = (tx.now().0, DataKeyState::Active.into());
     let current = current.unwrap_or(DataKeyRow { wrappings: Vec::new(), created_ms, state });
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<DataKeys>(id, DataKeyRow { wrappings: vec![wrapping.clone()], ..current })?;
     Ok(())
 }

@@ -67,8 +67,8 @@ impl fmt::Debug for WallClock {
     }
 }
 
-/// This node's TLS state for all peer connections. Configurations built from it follow [`Self::replace_identity`]: a renewed
-/// certificate is presented from the next handshake on.
+/// This node's TLS state for all peer connections. Configurations built from it follow [`Self::replace_identity`]: a
+/// renewed certificate is presented from the next handshake on.
 pub struct PeerTls {
     name: PeerIdentity,
     trusted: ArcSwap<TrustedCas>,
@@ -192,8 +192,8 @@ impl PeerTls {
     }
 
     /// Builds the configuration of the peer listener. A client certificate is optional, because the join call has none;
-    /// every other call must be rejected unless [`Self::peer_identity`] returns a member. A certificate that is presented must
-    /// belong to this cluster.
+    /// every other call must be rejected unless [`Self::peer_identity`] returns a member. A certificate that is
+    /// presented must belong to this cluster.
     ///
     /// # Errors
     /// When the provider lacks TLS 1.3.

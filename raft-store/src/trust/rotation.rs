@@ -213,7 +213,7 @@ pub fn load_final_ca(read: &impl Read) -> Result<Option<ClusterCa>, AbortError> 
 }
 
 fn put_rotation(tx: &mut Tx<'_>, target: RotationTarget, row: RotationRow) -> Result<(), AbortError> {
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Rotations>(target.key(), row)?;
     Ok(())
 }
@@ -221,8 +221,8 @@ fn put_rotation(tx: &mut Tx<'_>, target: RotationTarget, row: RotationRow) -> Re
 /// Starts a CA rotation. Join tokens pin a CA, so all outstanding tokens become invalid.
 ///
 /// # Errors
-/// Inner error: [`RotationInProgressError`]; nothing is written then. Outer error: an [`AbortError`] when the node is sealed, which the
-/// caller must propagate.
+/// Inner error: [`RotationInProgressError`]; nothing is written then. Outer error: an [`AbortError`] when the node is
+/// sealed, which the caller must propagate.
 pub fn begin_ca_rotation(
     tx: &mut Tx<'_>,
     next_ca: &ClusterCa,

@@ -49,7 +49,7 @@ async fn stopped_member_restarts_with_all_its_data() {
 /// Asserts that the shutdown lasts until `unblock` is called, and that the member can then start immediately.
 async fn assert_shutdown_waits(member: &mut TestMember, unblock: impl FnOnce()) {
     {
-        // Not `Member::stop`, which waits for the lock itself.
+        // Not `TestMember::stop`, which waits for the lock itself.
         let node = member.node.take().unwrap();
         let mut shutdown = std::pin::pin!(node.shutdown());
         let ended_early = timeout(Duration::from_secs(2), &mut shutdown).await.is_ok();

@@ -2,8 +2,8 @@
 //! purged beyond its snapshot. Polls every node ten times a second, whatever faults it is subjected to.
 //!
 //! Two nodes may be elected in one term: openraft orders leaders by term and node ID, and a voter may switch to the
-//! higher node as long as it has no entry from the lower one (`docs/internals/adr/0017-simulation.md`). The lower one then never
-//! commits.
+//! higher node as long as it has no entry from the lower one
+//! (`docs/internals/adr/0017-simulation-runs-the-real-store.md`). The lower one then never commits.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};

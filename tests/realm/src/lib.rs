@@ -58,8 +58,8 @@ pub fn new_realm(id: &str, host: &str) -> NewRealm {
     }
 }
 
-/// Returns the secret of a client created by [`TestRealm::insert_client`]. Clients whose IDs start with the same character
-/// share a secret.
+/// Returns the secret of a client created by [`TestRealm::insert_client`]. Clients whose IDs start with the same
+/// character share a secret.
 pub fn client_secret(client: &str) -> ClientSecret {
     ClientSecret::from_random(&[client.bytes().next().unwrap(); 64])
 }

@@ -26,7 +26,8 @@ pub struct TestRealm {
     pub memory: Arc<MemoryStore>,
 }
 
-/// Returns the cheapest possible hash of `correct horse`, for users who only sign in through [`TestRealm::sign_in_user`].
+/// Returns the cheapest possible hash of `correct horse`, for users who only sign in through
+/// [`TestRealm::sign_in_user`].
 pub fn cheap_password_hash() -> PasswordHash {
     hash(HashParams { memory_kib: 8, passes: 1, lanes: 1 }, [7; 16], "correct horse").unwrap()
 }
@@ -146,7 +147,7 @@ impl TestRealm {
         self.run_operation(|tx| user::set_status(tx, &vo(), id, active, &Caller::system()));
     }
 
-    /// Creates the user [`ANNA`], whose user name is `insert_anna`.
+    /// Creates the user [`ANNA`], whose user name is `anna`.
     pub fn insert_anna(&self) {
         self.insert_user(ANNA, "anna", "Anna Müller", Some(&cheap_password_hash()));
     }
@@ -169,7 +170,7 @@ impl TestRealm {
     pub fn record_audit_event(&self, event_name: &str, object: &str) {
         self.commit(|tx| {
             let (realm, caller) = (vo(), Caller::system());
-            let allowed = woad_identity::domain::access_from_verified_secret(&realm, &caller);
+            let allowed = woad_identity::domain::unchecked_access(&realm, &caller);
             woad_identity::domain::record_event(tx, &allowed, event_name, object, serde_json::Value::Null).unwrap();
         });
     }

@@ -1,4 +1,4 @@
-//! The test client `insert_robot_client` and its access tokens.
+//! The test client `robot` and its access tokens.
 
 use raft_store_core::Read;
 use woad_identity::audience::Audience;
@@ -14,7 +14,7 @@ use woad_identity::{ClientId, UserId, realm};
 use crate::{TestRealm, client_secret, vo};
 
 impl TestRealm {
-    /// Creates the client `insert_robot_client`, which gets tokens for itself and for users, with scopes for reading and
+    /// Creates the client `robot`, which gets tokens for itself and for users, with scopes for reading and
     /// provisioning.
     pub fn insert_robot_client(&self) {
         let fields = ClientPatch {
@@ -30,7 +30,7 @@ impl TestRealm {
         );
     }
 
-    /// Issues an access token to `insert_robot_client`, for itself or for a user.
+    /// Issues an access token to `robot`, for itself or for a user.
     pub fn issue_robot_token(&self, subject_user: Option<UserId>, scopes: &str, audience: &[&str]) -> String {
         let secret = client_secret("robot");
         let proof = ClientProof::Secret(secret.reveal(), AuthMethod::ClientSecretBasic);

@@ -1,8 +1,8 @@
 //! The open TCP connections, each direction of which can be delayed, throttled or reset on its own.
 //!
 //! turmoil's faults apply to all traffic between two hosts, and its partitions discard what is in flight. Here segments
-//! queue at the receiving end, so they can arrive after those of other connections, and after their sender is cut off or
-//! has crashed.
+//! queue at the receiving end, so they can arrive after those of other connections, and after their sender is cut off
+//! or has crashed.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io;

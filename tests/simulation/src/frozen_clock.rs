@@ -1,7 +1,7 @@
 //! Stops the operating system's clocks for a run.
 //!
-//! Simulated time reaches only code that uses tokio's clock. `h2` forgets a reset stream after one second of real time and then
-//! responds differently to its late frames, so a run would depend on the speed of the machine.
+//! Simulated time reaches only code that uses tokio's clock. `h2` forgets a reset stream after one second of real time
+//! and then responds differently to its late frames, so a run would depend on the speed of the machine.
 
 use std::os::unix::process::CommandExt as _;
 use std::process::Command;

@@ -190,8 +190,8 @@ impl SimulatedCluster {
         }
     }
 
-    /// Crashes a host. `surviving_batches` gets the number of batches that its disk has not synced, and returns how many of them
-    /// survive.
+    /// Crashes a host. `surviving_batches` gets the number of batches that its disk has not synced, and returns how
+    /// many of them survive.
     pub(crate) fn crash_host(&mut self, index: usize, surviving_batches: impl FnOnce(usize) -> usize) {
         let (name, node, jobs, disk) = {
             let mut state = self.shared.borrow_mut();

@@ -1,4 +1,4 @@
-//! SAML keys, and signing and encryption with `run_xmlsec1`.
+//! SAML keys, and signing and encryption with `xmlsec1`.
 
 use std::fs;
 
@@ -12,13 +12,13 @@ use crate::tools;
 const SIGNABLE_ELEMENTS: [&str; 5] =
     ["Assertion", "Response", "LogoutRequest", "EntitiesDescriptor", "EntityDescriptor"];
 
-/// Returns whether `run_xmlsec1` is installed.
+/// Returns whether `xmlsec1` is installed.
 #[must_use]
 pub fn is_installed() -> bool {
     tools::find_missing(&["xmlsec1"]).is_empty()
 }
 
-/// Runs `run_xmlsec1` on these files, and returns the output document without its XML declaration.
+/// Runs `xmlsec1` on these files, and returns the output document without its XML declaration.
 fn run_xmlsec1(files: &[(&str, &str)], args: &str) -> Result<String> {
     let dir = TempDir::with_prefix("woad-xmlsec-")?;
     files.iter().try_for_each(|(name, content)| fs::write(dir.path().join(name), content))?;
@@ -49,7 +49,7 @@ pub fn signature_template(id: &str) -> String {
 /// and the key transport a name like `rsa-oaep-mgf1p`.
 ///
 /// # Errors
-/// When `run_xmlsec1` fails.
+/// When `xmlsec1` fails.
 pub fn encrypt_element(element: &str, certificate: &str, (cipher, transport): (&str, &str)) -> Result<String> {
     let family = if cipher.ends_with("gcm") { "2009/xmlenc11" } else { "2001/04/xmlenc" };
     let template = format!(
@@ -104,7 +104,7 @@ impl SamlKey {
     /// Signs a document by filling in its first [`signature_template`].
     ///
     /// # Errors
-    /// When `run_xmlsec1` fails.
+    /// When `xmlsec1` fails.
     pub fn sign(&self, document: &str) -> Result<String> {
         let ids = SIGNABLE_ELEMENTS.map(|name| format!("--id-attr:ID {name}")).join(" ");
         let files = [("key", self.key.as_str()), ("certificate", &self.certificate), ("document", document)];

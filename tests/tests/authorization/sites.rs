@@ -1,5 +1,5 @@
-//! Tests with Keystone and Rucio, set up as in `docs/integrate/applications/README.md`. They need 320 MB of packages, so regular test
-//! runs skip them: use `make test-sites`.
+//! Tests with Keystone and Rucio, set up as in `docs/integrate/applications/README.md`. They need 320 MB of packages,
+//! so regular test runs skip them: use `make test-sites`.
 
 use std::path::{Path, PathBuf};
 

@@ -38,7 +38,7 @@ async fn is_active(fixture: &Fixture, index: usize, client: &Client, token: &str
 }
 
 /// The last log entry has a timestamp from before the outage, and no monotonic clock covers the gap. The nodes' own
-/// writes after startup may advance cluster time first, so the unit tests of `LeaderClock` verify that a `ReadIndexClient`
+/// writes after startup may advance cluster time first, so the unit tests of `LeaderClock` verify that a `ReadIndex`
 /// advances it too.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn token_that_expired_while_all_nodes_were_down_is_inactive_in_the_first_response() -> Result<()> {

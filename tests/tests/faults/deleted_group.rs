@@ -41,7 +41,8 @@ async fn new_leader_completes_a_group_deletion_that_a_killed_leader_started() ->
 
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let scim = scim.with_endpoint(&fixture.node((leader + 1) % 3).https);
-    // Wait for a round of the job, so that the leader is killed in the pause before the next and cannot finish the deletion.
+    // Wait for a round of the job, so that the leader is killed in the pause before the next and cannot finish the
+    // deletion.
     let small = format!("/Groups/{}", scim.create_group("small").await?);
     scim.patch(&small, json!({"op": "add", "path": "members", "value": [{"value": users[0]}]})).await?;
     scim.send(Method::DELETE, &small, None).await?.expect_status(204)?;

@@ -8,7 +8,7 @@ use woad_tests::quick_or_full;
 
 use crate::fixture::Fixture;
 
-/// These readers keep a `ReadIndexClient` in flight at all times. A read that starts later must not share it.
+/// These readers keep a `ReadIndex` in flight at all times. A read that starts later must not share it.
 const BACKGROUND_READERS: usize = 16;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -19,8 +19,8 @@ const HANG: &str = "delay_enter=600000000";
 const PROBE_STARTED: &str = "probing a node's disk before its promotion";
 const PROBE_FAILED: &str = "a promotion is postponed";
 
-/// Runs `woadctl cluster` on one follower's id while the other follower's flushes hang, then lets them complete and waits
-/// for the change to take effect. Returns the command's output and the index of the follower that it named.
+/// Runs `woadctl cluster` on one follower's ID while the other follower's flushes hang, then lets them complete and
+/// waits for the change to take effect. Returns the command's output and the index of the follower that it named.
 async fn change_during_stall(fixture: &Fixture, arguments: &[&str]) -> Result<(Output, usize)> {
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let (target, stalled) = ((leader + 1) % 3, (leader + 2) % 3);
@@ -50,9 +50,9 @@ async fn wait_for_log(node: &Node, message: &str) -> Result<()> {
     eventually(message, TIMEOUT, async || node.log().contains(message).then_some(())).await.map(drop)
 }
 
-/// Runs `disrupt` with the index of a leader that is probing a hung learner, and requires that the leader logs `message`
-/// before a probe ends. A busy machine can miss the probe, so the scenario is then repeated. A leader that waits for the
-/// probe fails every time.
+/// Runs `disrupt` with the index of a leader that is probing a hung learner, and requires that the leader logs
+/// `message` before a probe ends. A busy machine can miss the probe, so the scenario is then repeated. A leader that
+/// waits for the probe fails every time.
 async fn expect_log_during_probe(
     message: &str,
     disrupt: impl AsyncFn(&mut Fixture, usize) -> Result<()>,
@@ -171,7 +171,7 @@ async fn leadership_is_not_transferred_to_a_voter_whose_disk_hangs() -> Result<(
     }
     let fixture = Fixture::new().await?;
     let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
-    // Of two followers that are caught up, the one with the higher id is preferred.
+    // Of two followers that are caught up, the one with the higher ID is preferred.
     let followers: Vec<&Node> = fixture.other_nodes(leader).collect();
     let flush_fault = FlushFault::inject(followers[1], HANG).await?;
     let response =
@@ -200,7 +200,7 @@ async fn a_promotion_waits_for_a_hung_disk_without_blocking_other_promotions() -
         let has_count = async || count_voters(leader).await.ok().filter(|voters| *voters == count);
         eventually("a promotion completes", TIMEOUT, has_count).await
     };
-    // The leader promotes the node with the lower id first.
+    // The leader promotes the node with the lower ID first.
     let flush_fault = FlushFault::inject_into_sentinel(readers[0], HANG).await?;
     let promote = async |id: &str| woadctl(leader, &["cluster", "promote", id]).await;
     let promote_other = async {

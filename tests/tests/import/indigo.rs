@@ -107,7 +107,7 @@ impl IndigoFixture {
         portal_client().refresh(self.fixture.endpoint(), &old_refresh_token(name)).await
     }
 
-    /// Reads `path` with an access token of the client `storage_client`.
+    /// Reads `path` with an access token of the client `storage`.
     pub(crate) async fn read(&self, path: &str) -> Result<Value> {
         let token = TokenSet::from_response(
             self.fixture.endpoint().request_token(&storage_client(), "scim:read iam:admin.read").await?,

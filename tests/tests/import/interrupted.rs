@@ -9,8 +9,8 @@ use woad_tests::{eventually, quick_or_full};
 
 use crate::fixture::Fixture;
 
-/// Lets the importer run until the user with this number exists, and leaves it paused. It is also paused during each check,
-/// so that a slow response cannot give it the time to finish.
+/// Lets the importer run until the user with this number exists, and leaves it paused. It is also paused during each
+/// check, so that a slow response cannot give it the time to finish.
 async fn run_until(fixture: &Fixture, importer: Pid, number: u64) -> Result<()> {
     let is_imported = async || {
         kill_process(importer, Signal::STOP).ok()?;

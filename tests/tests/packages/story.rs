@@ -12,8 +12,8 @@ use crate::package_files::{build_newer_package, find_package};
 
 const INSTALL: &str = "apt-get install -y --no-install-recommends";
 const CERTIFICATE: &str = "--certificate /root/server.pem --key /root/server.key";
-/// Replaces the program with a script that suspends the node's restart until [`RESUME_RESTART`] puts the program back. The node is
-/// systemd's child; other calls, such as the node's `check-config`, pass through.
+/// Replaces the program with a script that suspends the node's restart until [`RESUME_RESTART`] puts the program back.
+/// The node is systemd's child; other calls, such as the node's `check-config`, pass through.
 const SUSPEND_RESTART: &str = r#"
 mv /usr/bin/woad /usr/bin/woad.installed
 install -m 755 /dev/stdin /usr/bin/woad <<'END'

@@ -10,8 +10,8 @@ const REQUEST_PARTS: [&str; 2] = ["/requestBody/", "/parameters/"];
 /// Members whose values advance while a cluster runs.
 const ADVANCING_MEMBERS: [&str; 2] = ["/last_used", "/revision"];
 
-/// Checks that `current` contains everything in `previous`. Objects may have gained members, and arrays may have gained items,
-/// in any order.
+/// Checks that `current` contains everything in `previous`. Objects may have gained members, and arrays may have gained
+/// items, in any order.
 ///
 /// # Errors
 /// When something is missing or has changed; the error names the first such value.

@@ -13,8 +13,8 @@ use crate::facts::ReleaseFacts;
 use crate::{SINCE_0_3, read_text, release_dir, woadctl};
 
 impl ReleaseFacts {
-    /// Runs all these checks, on [the day of the recording](Self::recording_day_offset). `clock_offset` is the offset of the node's
-    /// clock.
+    /// Runs all these checks, on [the day of the recording](Self::recording_day_offset). `clock_offset` is the offset
+    /// of the node's clock.
     pub(crate) async fn check_0_3_features(
         &self,
         node: &Node,

@@ -21,7 +21,8 @@ async fn tokens_of_an_earlier_restore_of_the_same_backup_are_not_accepted() -> R
     let original = cluster.node(0)?.https.obtain_token(&client).await?;
     woadctl_ok(cluster.node(0)?, &["backup", "create", "--to", target]).await?;
 
-    // The second restore knows nothing of its predecessor. The third knows it from the data directory, the fourth from a backup.
+    // The second restore knows nothing of its predecessor. The third knows it from the data directory, the fourth from
+    // a backup.
     let mut superseded: Vec<String> = Vec::new();
     for (is_disk_lost, is_backed_up, incarnation) in
         [(false, false, 1), (true, false, 1), (false, false, 2), (true, true, 3)]
@@ -50,7 +51,8 @@ async fn tokens_of_an_earlier_restore_of_the_same_backup_are_not_accepted() -> R
             let response = node.https.introspect(&client, token).await?;
             ensure!(response.active() == Some(false), "after restore {}: {}", superseded.len() + 1, response.body);
         }
-        // The token's revision is then above those of the next restore's first entries, unless that starts at a higher index.
+        // The token's revision is then above those of the next restore's first entries, unless that starts at a higher
+        // index.
         cluster.create_client(0, &realm, "later").await?;
         let node = cluster.node(0)?;
         superseded.push(node.https.obtain_token(&client).await?);

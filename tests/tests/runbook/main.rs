@@ -1,6 +1,6 @@
-//! Executes the runbook. Each section of `docs/operate/runbook.md` runs against a three-node cluster created by the blocks of
-//! `docs/operate/manual-install.md`, with 127.0.0.1 to 127.0.0.3 standing in for the hosts. A block that is hidden from readers
-//! (`<!-- test on=HOST`) causes the incident that the section describes.
+//! Executes the runbook. Each section of `docs/operate/runbook.md` runs against a three-node cluster created by the
+//! blocks of `docs/operate/manual-install.md`, with 127.0.0.1 to 127.0.0.3 standing in for the hosts. A block that is
+//! hidden from readers (`<!-- test on=HOST`) causes the incident that the section describes.
 
 mod ask_for_help;
 mod damaged_node;

@@ -124,7 +124,8 @@ impl Fixture {
         Ok(())
     }
 
-    /// Runs curl with the certificate of `identity` and a cookie jar. Returns the status, the redirect URL and the body.
+    /// Runs curl with the certificate of `identity` and a cookie jar. Returns the status, the redirect URL and the
+    /// body.
     async fn curl(&self, identity: &str, url: &str, form: &[(String, String)]) -> Result<(String, String, String)> {
         let jar = self.dir.path().join("cookies");
         let mut curl = ExternalProgram::new(Path::new("curl"))

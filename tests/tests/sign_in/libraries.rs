@@ -75,8 +75,8 @@ async fn check_jwt_client_authentication(fixture: &Fixture, script: ExternalProg
     Ok(())
 }
 
-/// Runs the example from `docs/integrate/token-validation.md` in the given language, saved as the file `name`. It must accept only
-/// the one token that is meant for this API and has the scope.
+/// Runs the example from `docs/integrate/token-validation.md` in the given language, saved as the file `name`. It must
+/// accept only the one token that is meant for this API and has the scope.
 async fn check_api_example(fixture: &Fixture, language: &str, name: &str, script: ExternalProgram) -> Result<()> {
     const API: &str = "https://api.example.org";
     let section = block::extract_section(

@@ -195,7 +195,8 @@ impl Fixture {
         for (clock, seconds) in self.clocks.iter().zip([0, 0, 100]) {
             fs::write(clock, format!("{seconds:+}\n"))?;
         }
-        // An email that is stamped before cluster time has followed the clocks is too old to be sent, and does not wait.
+        // An email that is stamped before cluster time has followed the clocks is too old to be sent, and does not
+        // wait.
         let has_followed = async || {
             let cluster_time =
                 UNIX_EPOCH + Duration::from_millis(self.cluster.node(0).ok()?.status_number("clock_ms").await.ok()?);

@@ -37,7 +37,8 @@ fn page_fingerprint(page: &BrowserPage) -> Result<(u16, String)> {
     Ok((response.status, body))
 }
 
-/// Makes a throttled attempt. Returns the seconds that it is told to wait, and its [`page_fingerprint`] without that countdown.
+/// Makes a throttled attempt. Returns the seconds that it is told to wait, and its [`page_fingerprint`] without that
+/// countdown.
 async fn throttled_attempt(fixture: &Fixture, user: &TestUser, password: &str) -> Result<(u32, (u16, String))> {
     let (status, body) =
         page_fingerprint(&attempt_login(fixture, fixture.browser(), &user.user_name, password).await?)?;

@@ -169,7 +169,8 @@ impl Fixture {
         Ok((user_admin, staff))
     }
 
-    /// Creates a client in the realm and returns its access token for this scope. `endpoint` is an endpoint of the realm.
+    /// Creates a client in the realm and returns its access token for this scope. `endpoint` is an endpoint of the
+    /// realm.
     async fn issue_client_token(
         &self,
         endpoint: &HttpsEndpoint,

@@ -3,7 +3,7 @@
 //!
 //! This crate extends the domain on top of `woad-identity`, which owns the records. It consists of synchronous
 //! functions over a transaction or a view. Each takes the caller and checks their permission. A function fails with an
-//! [`Abort`](raft_store_core::Abort) if the caller lacks the permission or storage fails, and otherwise with
+//! [`AbortError`](raft_store_core::AbortError) if the caller lacks the permission or storage fails, and otherwise with
 //! [`AuthorizationError`], before it has written anything.
 
 #![expect(clippy::missing_errors_doc, reason = "errors are documented once, in the crate documentation")]

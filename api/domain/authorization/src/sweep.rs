@@ -58,7 +58,9 @@ impl SweepCursor {
         let last = match self.table {
             _ if tx.level() < ClusterLevel::RELEASE_0_3 => return Ok(TxDecision::NoWrite(None)),
             0 => sweep_page::<RoleAssignments>(tx, realm, (after, 100), |tx, assignment| {
-                Ok(CatalogueCache::new(tx, realm).find_live_role(&assignment.key.2, assignment.row.born)?.is_some())
+                Ok(CatalogueCache::new(tx, realm)
+                    .find_live_role(&assignment.key.2, assignment.row.created_revision)?
+                    .is_some())
             })?,
             1 => sweep_page::<PolicyFiles>(tx, realm, (after, 10), is_referenced)?,
             2 => {

@@ -25,7 +25,7 @@ pub enum FactorLinkError {
 /// Emails the confirmation link for the pending sign-in with this token.
 ///
 /// # Errors
-/// Inner: see [`FactorLinkError`]; nothing is written in that case.
+/// Inner error: see [`FactorLinkError`]; nothing is written in that case.
 pub fn send_link(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

@@ -35,11 +35,11 @@ pub const fn is_available(realm: &Realm) -> bool {
     !realm.mail_language.is_empty()
 }
 
-/// Emails a reset link to the users with this user name or email address. `client_ip` is the requester's IP address. `randomness`
-/// holds randomness for each account that may get an email, so it should have [`MAX_ACCOUNTS`] entries.
+/// Emails a reset link to the users with this user name or email address. `client_ip` is the requester's IP address.
+/// `randomness` holds randomness for each account that may get an email, so it should have [`MAX_ACCOUNTS`] entries.
 ///
 /// # Errors
-/// Inner: [`OutboxBusyError`], regardless of which account was requested.
+/// Inner error: [`OutboxBusyError`], regardless of which account was requested.
 pub fn request_reset(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

@@ -2,9 +2,9 @@
 //! requests, the stages of account expiry, and the related emails.
 //!
 //! This crate contains pure functions over a transaction or a view, like [`woad_identity`], on which it builds. That
-//! crate defines the records (`woad_identity::joining`) and the state that tokens depend on; this crate implements the
-//! workflows that produce them. Emails are written to the [outbox](woad_identity::outbox) in the transaction that
-//! causes them.
+//! crate defines the records (such as `woad_identity::registration`) and the state that tokens depend on; this crate
+//! implements the workflows that produce them. Emails are written to the [outbox](woad_identity::outbox) in the
+//! transaction that causes them.
 
 pub mod aup;
 mod dates;

@@ -1,7 +1,8 @@
 //! Notifies members and group managers of group memberships that expire soon.
 //!
 //! This applies only to realms that send email. Each user is notified exactly once, even if the node that writes the
-//! emails fails, because progress is stored in the group's [notice](ExpiryNotice) in the same transaction as the emails.
+//! emails fails, because progress is stored in the group's [notice](ExpiryNotice) in the same transaction as the
+//! emails.
 
 mod extend;
 
@@ -170,7 +171,7 @@ pub fn send_notices(
         notify_managers(tx, realm, (batch.group, &name), &notice, random)?;
         notice = ExpiryNotice { until_ms: batch.next_ms, ..ExpiryNotice::default() };
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExpiryNotices>(key, notice)?;
     Ok(TxDecision::Commit(true))
 }

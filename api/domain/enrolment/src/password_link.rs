@@ -44,7 +44,7 @@ impl ClassifiedError for SendPasswordLinkError {
 /// valid for an hour, or for a week if it is for the first password.
 ///
 /// # Errors
-/// Inner: see [`SendPasswordLinkError`]; nothing is written in that case.
+/// Inner error: see [`SendPasswordLinkError`]; nothing is written in that case.
 pub fn send_link(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

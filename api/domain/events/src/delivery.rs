@@ -196,14 +196,14 @@ pub fn record_attempt(
     if cursor.disabled {
         domain::record_event(
             tx,
-            &domain::access_from_verified_secret(&key.0, caller),
+            &domain::unchecked_access(&key.0, caller),
             "receiver.switch_off",
             &key.1,
             serde_json::Value::Null,
         )?;
         notify_administrators(tx, target, &cursor.last_error, random)?;
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<DeliveryCursors>(key.clone(), cursor)?;
     Ok(TxDecision::Commit(true))
 }

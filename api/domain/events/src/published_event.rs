@@ -31,7 +31,8 @@ pub(super) const RESTORE_EVENT: &str = "realm.restore";
 pub struct PublishedEvent {
     /// The event's number in the chain.
     pub position: u64,
-    /// The position of a subscription after this event is delivered. It is lower if another event follows for the same position.
+    /// The position of a subscription after this event is delivered. It is lower if another event follows for the same
+    /// position.
     pub resume_after: u64,
     /// The event ID. It is the same for every attempt and unique to the event, even after a restore has reused
     /// positions.

@@ -256,7 +256,7 @@ impl DeliveryTarget {
         };
         match new {
             new if new == old => return Ok(TxDecision::NoWrite(())),
-            // Cannot fail with `Accepted`: the table has no unique index.
+            // Cannot fail with `DuplicateKeyError`: the table has no unique index.
             Some(row) => drop(tx.put::<ProvisionedUsers>(key, row)?),
             None => drop(tx.delete::<ProvisionedUsers>(&key)?),
         }

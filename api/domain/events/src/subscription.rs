@@ -263,7 +263,7 @@ pub fn set(
         let off = stored.row.disabled || domain::is_pre_restore(tx, stored.revision)?;
         Ok::<_, AbortError>(DeliveryCursor { next_ms: 0, disabled: off, ..stored.row })
     })?;
-    // Neither can fail with `Taken`: the tables have no unique index.
+    // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
     let _ = tx.put::<DeliveryCursors>(subscription_key.clone(), cursor)?;
     let _ = tx.put::<Subscriptions>(subscription_key, row)?;
     domain::record_event(tx, &write_access, "receiver.set", id, json!({ "kind": fields.kind.name() }))?;
@@ -291,7 +291,7 @@ fn load_cursor(tx: &Tx<'_>, realm: &RealmId, id: &str) -> AuthorizationResult<St
 pub fn disable(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> AuthorizationResult<()> {
     let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     let StoredRecord { key, row, .. } = load_cursor(tx, realm, id)?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<DeliveryCursors>(key, DeliveryCursor { disabled: true, ..row })?;
     Ok(domain::record_event(tx, &write_access, "receiver.switch_off", id, Value::Null)?)
 }
@@ -334,7 +334,7 @@ pub fn enable(
         reconciled_ms,
         ..row
     };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<DeliveryCursors>(key, row)?;
     Ok(domain::record_event(tx, &write_access, "receiver.switch_on", id, json!({ "position": position }))?)
 }

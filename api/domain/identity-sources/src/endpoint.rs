@@ -42,7 +42,7 @@ pub enum EndpointError {
 /// Returns the groups and attributes of the user with this user name or ID, for an authenticated client.
 ///
 /// # Errors
-/// Inner: see [`EndpointError`]. Outer: when storage fails.
+/// Inner error: see [`EndpointError`]. Outer error: when storage fails.
 pub fn build_response(
     read: &impl Read,
     realm: &RealmId,

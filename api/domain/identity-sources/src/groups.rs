@@ -49,8 +49,8 @@ impl ResolvedGroup {
 }
 
 /// Returns the groups that a user keeps because a name that `group_map` assigns to them cannot be resolved. That name
-/// may be the former name of any group that the source assigned before (`source_groups`), except a group that the source owns
-/// or that another line maps.
+/// may be the former name of any group that the source assigned before (`source_groups`), except a group that the
+/// source owns or that another line maps.
 pub(crate) fn list_retained(
     tx: &Tx<'_>,
     source: &SourceConfig,
@@ -79,7 +79,7 @@ pub(crate) fn list_retained(
 /// Finds a group, or creates it and its ancestors. `seed` is fresh randomness for their IDs.
 ///
 /// # Errors
-/// Inner: a message that explains why the group is unavailable. Outer: when storage fails.
+/// Inner error: a message that explains why the group is unavailable. Outer error: when storage fails.
 pub fn find_or_create(
     tx: &mut Tx<'_>,
     source: &SourceConfig,
@@ -173,8 +173,8 @@ pub(crate) struct MembershipSyncResult {
 }
 
 /// Adds the memberships that the identity source lists for a user, and removes those that it granted earlier and no
-/// longer lists. `source_groups` holds the groups that it listed before. Locally created memberships are kept, except in
-/// subgroups of a group that the source removes.
+/// longer lists. `source_groups` holds the groups that it listed before. Locally created memberships are kept, except
+/// in subgroups of a group that the source removes.
 pub(crate) fn sync_memberships(
     tx: &mut Tx<'_>,
     (realm, user): (&RealmId, UserId),

@@ -3,8 +3,8 @@
 //! This crate contains pure functions over a transaction or a view, like [`woad_identity`], which defines the records.
 //! Data flows one way, from the source to Woad. The network requests are made by `woad-connectors`.
 //!
-//! A source returns a user's attributes as [`SourceAttributes`]. Its [`UserMapping`] converts them to a [`MappedUser`], [`groups::place`]
-//! finds or creates the groups, and [`upsert()`] writes the differences.
+//! A source returns a user's attributes as [`SourceAttributes`]. Its [`UserMapping`] converts them to a [`MappedUser`],
+//! [`groups::find_or_create`] finds or creates the groups, and [`upsert_user`] writes the differences.
 
 mod account_matching;
 mod admission_rule;

@@ -30,12 +30,6 @@ pub fn set_missing(
     let managed = SourceLink { missing, read_ms, ..managed.clone() };
     let event = if missing { "idm.user_missing" } else { "idm.user_found" };
     let (actor, changes) = (source.as_caller(caller), json!({ "user": user.key.1.to_string() }));
-    domain::record_event(
-        tx,
-        &domain::access_from_verified_secret(&source.realm, &actor),
-        event,
-        source.id.as_str(),
-        changes,
-    )?;
+    domain::record_event(tx, &domain::unchecked_access(&source.realm, &actor), event, source.id.as_str(), changes)?;
     Ok(domain::user::set_source_link(tx, &user, Some(managed))?.unwrap_or(user))
 }

@@ -1,5 +1,5 @@
-//! SCIM provisioning by an identity source. Its key grants only [`Permission::ProvisionFromSource`], and each function here checks that
-//! the affected user or group belongs to the source.
+//! SCIM provisioning by an identity source. Its key grants only [`Permission::ProvisionFromSource`], and each function
+//! here checks that the affected user or group belongs to the source.
 
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx, TxDecision};
 use woad_identity::access::{self, Permission};
@@ -157,7 +157,7 @@ impl ScimSource {
     /// Creates a user.
     ///
     /// # Errors
-    /// Inner: see [`ProvisionUserError`]; nothing is written in that case.
+    /// Inner error: see [`ProvisionUserError`]; nothing is written in that case.
     pub fn create_user(
         &self,
         tx: &mut Tx<'_>,
@@ -183,7 +183,7 @@ impl ScimSource {
     /// Updates one of the source's users. `fields` contains their user name at the source.
     ///
     /// # Errors
-    /// Inner: see [`ProvisionUserError`]; nothing is written in that case.
+    /// Inner error: see [`ProvisionUserError`]; nothing is written in that case.
     pub fn update_user(
         &self,
         tx: &mut Tx<'_>,
@@ -220,7 +220,7 @@ impl ScimSource {
     /// Resolves the parent of a group, given the parent that the source specified. `seed` is fresh randomness.
     ///
     /// # Errors
-    /// Inner: the parent is not one of the source's groups. Outer: when storage fails.
+    /// Inner error: the parent is not one of the source's groups. Outer error: when storage fails.
     pub fn resolve_parent(
         &self,
         tx: &mut Tx<'_>,
@@ -237,7 +237,7 @@ impl ScimSource {
     /// Creates a group without members.
     ///
     /// # Errors
-    /// Inner: see [`CreateGroupError`]; the transaction must not be committed in that case.
+    /// Inner error: see [`CreateGroupError`]; the transaction must not be committed in that case.
     pub fn create_group(&self, tx: &mut Tx<'_>, new: &NewGroup) -> TxResult<StoredRecord<Groups>, CreateGroupError> {
         if let Err(invalid) =
             self.validate_group_name(&GroupPatch { name: Some(new.name.clone()), ..GroupPatch::default() })
@@ -255,7 +255,7 @@ impl ScimSource {
     /// Adds one of the source's users to one of its groups, or removes them.
     ///
     /// # Errors
-    /// Inner: see [`MembershipError`]; nothing is written in that case.
+    /// Inner error: see [`MembershipError`]; nothing is written in that case.
     pub fn set_member(
         &self,
         tx: &mut Tx<'_>,

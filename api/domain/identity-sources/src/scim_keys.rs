@@ -68,7 +68,7 @@ pub(crate) fn list(read: &impl Read, source: &SourceConfig) -> Result<Vec<Stored
 /// Adds a key that is valid for `lifetime_ms` milliseconds, or indefinitely if that is zero. Existing keys stay valid.
 ///
 /// # Errors
-/// Inner: see [`ScimKeyError`]; nothing is written in that case.
+/// Inner error: see [`ScimKeyError`]; nothing is written in that case.
 pub fn add(
     tx: &mut Tx<'_>,
     (realm, id): (&RealmId, &SourceId),
@@ -91,7 +91,7 @@ pub fn add(
         used_ms: 0,
     };
     let changes = json!({ "key": format_id(&key.hash()), "ends_ms": row.ends_ms });
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ScimKeys>((realm.clone(), id.clone(), key.hash()), row)?;
     domain::record_event(tx, &write_access, "idm.add_key", id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
@@ -100,7 +100,7 @@ pub fn add(
 /// Removes a key. Once this is committed, no replica accepts the key.
 ///
 /// # Errors
-/// Inner: see [`ScimKeyError`]; nothing is written in that case.
+/// Inner error: see [`ScimKeyError`]; nothing is written in that case.
 pub fn remove(
     tx: &mut Tx<'_>,
     (realm, id): (&RealmId, &SourceId),
@@ -145,7 +145,7 @@ pub fn record_use(
 ) -> Result<TxDecision<()>, AbortError> {
     let Some(found) = identity_source::find_valid_key(tx, realm, id, key)? else { return Ok(TxDecision::NoWrite(())) };
     let used_ms = tx.now().0;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ScimKeys>(found.key, ScimKey { used_ms, ..found.row })?;
     Ok(TxDecision::Commit(()))
 }

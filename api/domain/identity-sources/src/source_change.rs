@@ -118,7 +118,7 @@ impl ClassifiedError for SourceChangeError {
 /// Returns the identity source as it would be after a change, so that it can be tested before saving. Writes nothing.
 ///
 /// # Errors
-/// Inner: see [`SourceChangeError`]. Outer: when the caller lacks permission, or storage fails.
+/// Inner error: see [`SourceChangeError`]. Outer error: when the caller lacks permission, or storage fails.
 pub fn build_draft(
     view: &View<'_>,
     (realm, id): (&RealmId, &SourceId),
@@ -251,7 +251,7 @@ fn validate_against_stored(
 /// Creates or updates an identity source.
 ///
 /// # Errors
-/// Inner: see [`SourceChangeError`]; nothing is written in that case.
+/// Inner error: see [`SourceChangeError`]; nothing is written in that case.
 pub fn save(
     tx: &mut Tx<'_>,
     (realm, id): (&RealmId, &SourceId),
@@ -293,7 +293,7 @@ pub fn save(
         },
         accepts_scim: new.is_on(identity_source::SCIM) && new.is_on(identity_source::ENABLED),
     };
-    // Cannot fail with `AlreadyExists`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<IdentitySources>(key, row)?;
     let event = if old.is_some() { "idm.update" } else { "idm.create" };
     domain::record_event(tx, &write_access, event, id.as_str(), json!({ "kind": new.kind.name(), "values": changes }))?;
@@ -326,7 +326,7 @@ fn diff_settings(old: Option<&SourceConfig>, new: &SourceConfig) -> Map<String, 
 /// Deletes an identity source that has no users. Its groups are kept.
 ///
 /// # Errors
-/// Inner: see [`SourceChangeError`]; nothing is written in that case.
+/// Inner error: see [`SourceChangeError`]; nothing is written in that case.
 pub fn delete(tx: &mut Tx<'_>, (realm, id): (&RealmId, &SourceId), caller: &Caller) -> TxResult<(), SourceChangeError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if woad_identity::identity_source::get(tx, realm, id)?.is_none() {

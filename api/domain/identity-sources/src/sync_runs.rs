@@ -131,11 +131,11 @@ impl ClassifiedError for SyncRequestError {
     }
 }
 
-/// Requests a full run that may suspend `approved_suspensions` users, even if that exceeds the usual limit. Returns the value that
-/// [`SyncState::answered`] reaches when the run has finished.
+/// Requests a full run that may suspend `approved_suspensions` users, even if that exceeds the usual limit. Returns the
+/// value that [`SyncState::answered`] reaches when the run has finished.
 ///
 /// # Errors
-/// Inner: see [`SyncRequestError`]; nothing is written in that case.
+/// Inner error: see [`SyncRequestError`]; nothing is written in that case.
 pub fn request_sync(
     tx: &mut Tx<'_>,
     (realm, id): (&RealmId, &SourceId),
@@ -154,7 +154,7 @@ pub fn request_sync(
         Err(error) => return Ok(TxDecision::NoWrite(Err(error))),
     };
     let requested = state.asked + 1;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<SyncStates>(
         (realm.clone(), id.clone()),
         SyncState { asked: requested, dry_run_asked: dry_run, agreed: approved_suspensions, ..state },
@@ -218,7 +218,7 @@ pub fn finish(
         let actor = source.as_caller(caller);
         domain::record_event(
             tx,
-            &domain::access_from_verified_secret(&source.realm, &actor),
+            &domain::unchecked_access(&source.realm, &actor),
             "idm.sync",
             source.id.as_str(),
             changes,
@@ -228,7 +228,7 @@ pub fn finish(
     if report.full || is_noteworthy || has_failed(&report) {
         new.last = Some(report);
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<SyncStates>((source.realm.clone(), source.id.clone()), new)?;
     Ok(TxDecision::Commit(()))
 }

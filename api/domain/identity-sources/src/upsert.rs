@@ -26,7 +26,7 @@ const UPSTREAM: Provenance = Provenance::IdentitySource;
 pub struct UpsertRequest<'a> {
     /// The user as mapped from the source's data.
     pub user: &'a MappedUser,
-    /// The user's groups, already [resolved](groups::place), or `None` to leave them unchanged.
+    /// The user's groups, already [resolved](groups::find_or_create), or `None` to leave them unchanged.
     pub groups: Option<&'a [ResolvedGroup]>,
     /// The upstream account with which the user authenticated.
     pub account: Option<&'a LinkedIdentity>,
@@ -303,7 +303,7 @@ fn sync_user(
     let changed = memberships.changed || now.row != user.row || now.row.managed.as_deref() != Some(&managed);
     if changed {
         managed.read_ms = update.read_ms;
-        // Cannot fail with `UpsertOutcome`: the ID was looked up above.
+        // Cannot fail with `DuplicateKeyError`: the ID was looked up above.
         let _ = domain_user::set_source_link(tx, &now, Some(managed))?;
     }
     Ok((changed, memberships.has_more))

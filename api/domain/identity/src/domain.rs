@@ -1,8 +1,8 @@
 //! Unchecked access for the domain crates that build on this one, such as `woad-enrolment`. They check permissions
 //! themselves with [`authorize`](crate::access::authorize), and therefore read without a check.
 //!
-//! Protocols and pages read through [`see`](crate::access::authorize_read) instead; `scripts/arrows.py` verifies that they do not
-//! use this module.
+//! Protocols and pages read through [`authorize_read`](crate::access::authorize_read) instead; `scripts/arrows.py`
+//! verifies that they do not use this module.
 
 use raft_store_core::{AbortError, Read, Revision, Timestamp, Tx};
 use serde_json::Value;
@@ -17,7 +17,7 @@ pub mod user {
     use crate::access_blocker::{self, AccessMethod};
     pub use crate::authentication::signin::last_login::last_login;
     use crate::user::{CertificateIdentity, LinkedIdentity, Users};
-    pub use crate::users::user::administrators::list_active as active_administrators;
+    pub use crate::users::user::administrators::active_administrators;
     pub use crate::users::user::lookup::{
         find_by_certificate, find_by_email, find_by_identity, find_by_name, find_by_subject, get, has_expired,
         is_active, list,
@@ -99,7 +99,7 @@ pub mod client {
     use crate::token::pairwise;
     use crate::{ClientId, RealmId, UserId};
 
-    /// Returns the client with this id.
+    /// Returns the client with this ID.
     ///
     /// # Errors
     /// When storage fails.
@@ -107,7 +107,7 @@ pub mod client {
         client::get(read, realm, id)
     }
 
-    /// Lists at most `limit` clients after `after`, ordered by id, and never more than [`client::MAX_PAGE`].
+    /// Lists at most `limit` clients after `after`, ordered by ID, and never more than [`client::MAX_PAGE`].
     ///
     /// # Errors
     /// When storage fails.
@@ -166,10 +166,10 @@ pub mod role {
     pub use crate::users::role::effective::{effective_grants, groups_managed_by, is_any_granted_to, list_for_user};
 }
 
-/// Grants access without a permission check. The calling function has just verified a secret that authorizes the
-/// operation.
+/// Grants access without a permission check. The caller has verified a secret, or records an event for work that is
+/// already authorized.
 #[must_use]
-pub const fn access_from_verified_secret<'a>(realm: &'a RealmId, caller: &'a Caller) -> WriteAccess<'a> {
+pub const fn unchecked_access<'a>(realm: &'a RealmId, caller: &'a Caller) -> WriteAccess<'a> {
     WriteAccess::from_verified_secret(realm, caller)
 }
 
@@ -209,8 +209,8 @@ pub fn record_event(
     access.record_event(tx, action, object, changes)
 }
 
-/// Records the use of a message that `signer` signed with this id, until `expires_at`. Returns `false` if it was already
-/// used, on any replica.
+/// Records the use of a message that `signer` signed with this ID, until `expires_at`. Returns `false` if it was
+/// already used, on any replica.
 ///
 /// # Errors
 /// When storage fails.

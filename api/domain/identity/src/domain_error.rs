@@ -5,7 +5,7 @@
 pub enum ErrorClass {
     /// The object of the request does not exist.
     NotFound,
-    /// A name, an email address or an id is already in use.
+    /// A name, an email address or an ID is already in use.
     AlreadyExists,
     /// The object was changed since the caller read it.
     Stale,

@@ -1,4 +1,4 @@
-//! The stored bytes of tables that have no golden file of their own: table id, key, and a row with every field set.
+//! The stored bytes of tables that have no golden file of their own: table ID, key, and a row with every field set.
 
 use std::fmt::Write as _;
 
@@ -40,7 +40,8 @@ fn tables_of_login_and_lifecycle() {
     record!(lines, outbox::MessageContents, (text("vo"), MessageId([3; 16])), { sealed: vec![1], kept_until_ms: 2 });
     record!(lines, invitation::Invitations, (vo(), InvitationId([3; 16])), {
         email: text("e"), name: text("n"), language: text("l"), groups: vec![vec![4]], inviter: vec![5], token: vec![6],
-        born_revision: 7, message: vec![8], created_ms: 9, link_ends_ms: 10, ends_ms: 11, claimant: vec![12], claimed_ms: 13
+        created_revision: 7, message: vec![8], created_ms: 9, link_ends_ms: 10, ends_ms: 11, claimant: vec![12],
+        claimed_ms: 13
     });
     record!(lines, stats::DailyStats, (vo(), 1, 2), { sign_ins: 1, users: vec![2], tokens: 3, kept_until_ms: 4 });
     record!(lines, factor::PendingAuthenticatorApps, (vo(), USER, hash), { seed: vec![1], expires_ms: 2 });
@@ -77,7 +78,7 @@ fn tables_of_authorization() {
         RoleDefinition { created_revision: 1, description: text("d"), includes: named(3), needs_approval: true };
     record!(lines, app_role::RoleCatalogues, (vo(), text("wiki")), { roles: [(text("editor"), definition)].into() });
     record!(lines, app_role::RoleAssignments, (vo(), RoleHolder::User(USER), editor.clone()), {
-        born: 1, since_ms: 2, starts_ms: 3, ends_ms: 4
+        created_revision: 1, since_ms: 2, starts_ms: 3, ends_ms: 4
     });
     record!(lines, app_role::RoleProposals, (vo(), RoleHolder::Group(GROUP), editor), {
         role_revision: 1, starts_ms: 2, ends_ms: 3, proposed_by: vec![4], expires_ms: 5
@@ -156,7 +157,7 @@ fn bindings_and_pending_events() {
         Transition::AppRoleStart(role.clone()),
         Transition::AppRoleEnd(role),
     ] {
-        record!(lines, ScheduledEvents, (vo(), RoleHolder::User(USER), transition), { due_ms: 1, born: 2 });
+        record!(lines, ScheduledEvents, (vo(), RoleHolder::User(USER), transition), { due_ms: 1, created_revision: 2 });
     }
     compare("tables-bindings-and-events.txt", &lines);
 }

@@ -4,13 +4,13 @@ use std::fmt;
 
 use raft_store_core::{Timestamp, key_newtype};
 
-/// Maximum length of a client id: the size of INDIGO IAM's column. The id is included in every token.
+/// Maximum length of a client ID: the size of INDIGO IAM's column. The ID is included in every token.
 pub const MAX_CLIENT_ID: usize = 256;
-/// Maximum length of a realm id, which is the prefix of every key.
+/// Maximum length of a realm ID, which is the prefix of every key.
 pub const MAX_REALM_ID: usize = 63;
-/// Maximum length of an identity source's id, which appears in URLs and as a suffix of user names.
+/// Maximum length of an identity source's ID, which appears in URLs and as a suffix of user names.
 pub const MAX_SOURCE_ID: usize = 32;
-/// Maximum length of a key id, which is included in every token's header.
+/// Maximum length of a key ID, which is included in every token's header.
 pub const MAX_KID: usize = 64;
 /// Maximum length of a VO name. It is the prefix of every FQAN, which has at most 255 characters.
 pub const MAX_VO_NAME: usize = 100;
@@ -59,7 +59,7 @@ macro_rules! id {
 }
 
 id!(
-    /// A realm id: lower-case letters, digits and inner hyphens, at most [`MAX_REALM_ID`] characters.
+    /// A realm ID: lower-case letters, digits and inner hyphens, at most [`MAX_REALM_ID`] characters.
     RealmId,
     "realm id",
     |text| {
@@ -70,7 +70,7 @@ id!(
     }
 );
 id!(
-    /// A client id: visible ASCII (RFC 6749 appendix A.1 without the space, since audiences are split at spaces), at
+    /// A client ID: visible ASCII (RFC 6749 appendix A.1 without the space, since audiences are split at spaces), at
     /// most [`MAX_CLIENT_ID`] characters. `.` and `..` are excluded, because a URL would treat them as relative path
     /// segments.
     ClientId,
@@ -82,7 +82,7 @@ id!(
     }
 );
 id!(
-    /// A signing key id: letters, digits, `-`, `_` and `.`, at most [`MAX_KID`] characters.
+    /// A signing key ID: letters, digits, `-`, `_` and `.`, at most [`MAX_KID`] characters.
     Kid,
     "key id",
     |text| {
@@ -103,7 +103,7 @@ id!(
 );
 
 id!(
-    /// An identity source id: lower-case letters, digits and inner hyphens, at most [`MAX_SOURCE_ID`] characters.
+    /// An identity source ID: lower-case letters, digits and inner hyphens, at most [`MAX_SOURCE_ID`] characters.
     /// `local` is reserved for users without a source, and `new` for a page.
     SourceId,
     "identity source id",
@@ -111,7 +111,7 @@ id!(
 );
 
 impl Kid {
-    /// Creates the id of a new key from its algorithm and fresh random bytes.
+    /// Creates the ID of a new key from its algorithm and fresh random bytes.
     #[must_use]
     pub fn from_random(alg: &str, random: [u8; 8]) -> Self {
         Self(format!("{}-{:016x}", alg.to_ascii_lowercase(), u64::from_be_bytes(random)))
@@ -167,33 +167,33 @@ macro_rules! uuid_id {
 }
 
 uuid_id!(
-    /// The id of a user or service account, which is the `sub` of its tokens.
+    /// The ID of a user or service account, which is the `sub` of its tokens.
     UserId,
     "user id"
 );
 uuid_id!(
-    /// The id of a group.
+    /// The ID of a group.
     GroupId,
     "group id"
 );
 uuid_id!(
-    /// The id of an invitation.
+    /// The ID of an invitation.
     InvitationId,
     "invitation id"
 );
 uuid_id!(
-    /// The id of a registration request or a group membership request.
+    /// The ID of a registration request or a group membership request.
     RequestId,
     "request id"
 );
 uuid_id!(
-    /// The id of an outbox message. The recipient can use it to detect repeated deliveries.
+    /// The ID of an outbox message. The recipient can use it to detect repeated deliveries.
     MessageId,
     "message id"
 );
 
 impl MessageId {
-    /// Creates the id of a message that is queued at this time: a version 7 UUID, so that ids are ordered by age.
+    /// Creates the ID of a message that is queued at this time: a version 7 UUID, so that IDs are ordered by age.
     #[must_use]
     pub fn from_timestamp(now: Timestamp, random: [u8; 10]) -> Self {
         Self(uuid::Builder::from_unix_timestamp_millis(now.0, &random).into_uuid().into_bytes())

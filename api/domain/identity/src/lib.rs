@@ -4,9 +4,9 @@
 //! events. The modules are re-exported from the crate root, so import paths omit the area: `user` is in `users/`.
 //!
 //! Nothing here does I/O, reads a clock or generates random numbers: the time comes from the cluster ([`Read::now`])
-//! and randomness is passed in as an argument. The two exceptions are [`keys::generate`], which generates a key, and
-//! the blinding inside a signature. A function that writes returns [`TxResult`]: the inner result is the domain outcome,
-//! and the [`TxDecision`] around it says whether to commit.
+//! and randomness is passed in as an argument. The two exceptions are [`keys::generate()`], which generates a key, and
+//! the blinding inside a signature. A function that writes returns [`TxResult`]: the inner result is the domain
+//! outcome, and the [`TxDecision`] around it says whether to commit.
 //!
 //! [`Read::now`]: raft_store_core::Read::now
 

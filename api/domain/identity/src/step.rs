@@ -8,7 +8,7 @@ use crate::domain_error::{ClassifiedError, DomainError};
 /// The failure of one operation in a transaction.
 #[derive(Debug)]
 pub enum OperationError {
-    /// The store aborted the transaction. See [`Abort`].
+    /// The store aborted the transaction. See [`AbortError`].
     Abort(AbortError),
     /// The domain rejected the operation.
     Rejected(DomainError),
@@ -23,7 +23,7 @@ impl From<AbortError> for OperationError {
 /// An error that stops a handler's transaction without writing anything. `E` is the protocol's error response.
 #[derive(Debug)]
 pub enum HandlerError<E> {
-    /// The store aborted the transaction. See [`Abort`].
+    /// The store aborted the transaction. See [`AbortError`].
     Abort(AbortError),
     /// The error response to return to the client.
     Response(E),
@@ -63,7 +63,7 @@ impl<T, R: ClassifiedError> TransactionStep<T> for TxResult<T, R> {
 /// Separates an error response for the client from a failure of the store.
 ///
 /// # Errors
-/// Inner error: the value of [`HandlerError::Response`]. Outer error: see [`Abort`].
+/// Inner error: the value of [`HandlerError::Response`]. Outer error: see [`AbortError`].
 pub fn split_abort<T, E>(result: Result<T, HandlerError<E>>) -> Result<Result<T, E>, AbortError> {
     match result {
         Ok(value) => Ok(Ok(value)),
@@ -75,7 +75,7 @@ pub fn split_abort<T, E>(result: Result<T, HandlerError<E>>) -> Result<Result<T,
 /// Runs all steps in the transaction, and commits only if all of them succeed.
 ///
 /// # Errors
-/// Inner error: the value of [`HandlerError::Response`]. Outer error: see [`Abort`].
+/// Inner error: the value of [`HandlerError::Response`]. Outer error: see [`AbortError`].
 pub fn run_all<T, E>(tx: &mut Tx<'_>, steps: impl FnOnce(&mut Tx<'_>) -> Result<T, HandlerError<E>>) -> TxResult<T, E> {
     let response = split_abort(steps(tx))?;
     Ok(if response.is_ok() && tx.has_written() { TxDecision::Commit(response) } else { TxDecision::NoWrite(response) })

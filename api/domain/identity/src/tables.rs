@@ -1,4 +1,4 @@
-//! All on-disk ids of this crate (100 to 999, never reused), and the lifecycle of each table.
+//! All on-disk IDs of this crate (100 to 999, never reused), and the lifecycle of each table.
 
 use raft_store_core::backfill::IndexBackfill;
 use raft_store_core::{AbortError, IndexId, MarkerId, SetId, Table, TableDescriptor, TableId, Tx};
@@ -18,8 +18,8 @@ use crate::{
 
 /// The personal data that a table holds, and how it is handled when a user is deleted.
 ///
-/// The audit chains are not tables. They hold ids, never names, and are retained (`docs/administer/audit.md`). So are the markers
-/// that revoke tokens: without them, revoked tokens could become valid again.
+/// The audit chains are not tables. They hold IDs, never names, and are retained (`docs/administer/audit.md`). So are
+/// the markers that revoke tokens: without them, revoked tokens could become valid again.
 #[derive(Clone, Copy)]
 pub(crate) enum PersonalData {
     /// The table holds no personal data.
@@ -34,12 +34,12 @@ pub(crate) enum PersonalData {
     /// them.
     Expiring,
     /// Like [`Self::Expiring`], but the records may also refer to other users. An erasure removes those with one of the
-    /// user's addresses, and replaces the user's id in the others.
+    /// user's addresses, and replaces the user's ID in the others.
     ExpiringShared,
-    /// The progress of a running job that iterates over all users, as the id of the last one processed. An erasure
-    /// leaves it unchanged, because another id would cause users to be skipped.
+    /// The progress of a running job that iterates over all users, as the ID of the last one processed. An erasure
+    /// leaves it unchanged, because another ID would cause users to be skipped.
     Cursor,
-    /// Records that are retained, for a reason given with the table. An erasure replaces the user's id with another
+    /// Records that are retained, for a reason given with the table. An erasure replaces the user's ID with another
     /// one.
     Retained,
 }
@@ -48,7 +48,7 @@ pub(crate) enum PersonalData {
 /// removed.
 pub(crate) type PurgeFn = fn(&mut Tx<'_>, &RealmId, UserId, usize) -> Result<usize, AbortError>;
 
-/// Declares all tables. A table type can get its id only from here, so that no table is missing from `tables()`, with
+/// Declares all tables. A table type can get its ID only from here, so that no table is missing from `tables()`, with
 /// which every store is opened, or is overlooked by a deletion or a restore.
 ///
 /// The arrow is followed by, in this order: [`PersonalData`], the list of [`OnRestore`] actions, [`OnScrub`] and
@@ -87,7 +87,7 @@ tables! {
     100 REALMS: realm::Realms => NoUsers, [List(realms::compare_realm)], Rewrite(rewrite::scrub_realm), Unrelated;
     101 REALM_SECRETS: realm::secrets::RealmSecrets => NoUsers, [RollBack], Renew, Unrelated;
     102 SIGNING_KEYS: keys::SigningKeys => NoUsers, [KeepLatestBy(latest::plan_signing_keys)], Renew, Unrelated;
-    // Retains the id of the user who last changed a client's status, which no longer resolves after the deletion.
+    // Retains the ID of the user who last changed a client's status, which no longer resolves after the deletion.
     // Contacts and links belong to the client itself.
     103 CLIENTS: client::Clients => Retained, [Repeat, List(clients::compare_client)], Rewrite(rewrite::scrub_client), Unrelated;
     104 REVOKED_TOKENS: token::revoked::RevokedTokens => NoUsers, [Repeat], Omit, Unrelated;
@@ -176,7 +176,7 @@ tables! {
     164 SCIM_KEYS: identity_source::ScimKeys => NoUsers, [End], Omit, Unrelated;
     // Holds the names of some users whom the last synchronisation skipped, until the next one.
     165 SYNCHRONISATIONS: identity_source::SyncStates => ExpiringShared, [RollBack], Omit, Unrelated;
-    // Holds keyed hashes and masked ids. They outlive a user, so that a later import does not create the user again.
+    // Holds keyed hashes and masked IDs. They outlive a user, so that a later import does not create the user again.
     166 IMPORTS: import_ledger::Imports => NoUsers, [RollBack], Omit, Unrelated;
     167 SAML_IDPS: identity_source::SamlIdps => NoUsers, [List(realms::compare_saml_idp)], Omit, Unrelated;
     // Sealed, and kept for at most five minutes.
@@ -189,34 +189,34 @@ tables! {
         [Repeat, List(groups::compare_catalogue)], Rewrite(rewrite::scrub_catalogue), Unrelated;
     174 ROLE_ASSIGNMENTS: app_role::RoleAssignments => Purged(1, app_role::purge),
         [Repeat, List(groups::compare_assignment), Hold(hold::APP_ROLES)], Keep, OmittedForUsers;
-    // Kept for a week, with the id of the proposer.
+    // Kept for a week, with the ID of the proposer.
     175 ROLE_PROPOSALS: app_role::RoleProposals => ExpiringShared, [List(groups::compare_proposal)], Omit, OmittedForUsers;
     176 POLICY_SETS: policy_set::PolicySets => NoUsers, [List(policies::compare_policy_set)], Omit, Unrelated;
     177 POLICY_VERSIONS: policy_set::PolicyVersions => NoUsers, [RollBack], Omit, Unrelated;
-    // A policy may keep a deleted user's id, which no longer resolves. It is free text, so no scrubbed copy has it.
+    // A policy may keep a deleted user's ID, which no longer resolves. It is free text, so no scrubbed copy has it.
     178 POLICY_FILES: policy_set::PolicyFiles => Retained, [RollBack], Omit, Unrelated;
     179 SUBSCRIPTIONS: subscription::Subscriptions => NoUsers, [List(realms::compare_subscription)], Omit, Unrelated;
     180 DELIVERY_CURSORS: subscription::DeliveryCursors => NoUsers, [HoldOnRead(hold::SUBSCRIPTIONS)], Omit, Unrelated;
-    // Holds the user's id, and the service's response if it rejected the user, until the service has deleted the user
+    // Holds the user's ID, and the service's response if it rejected the user, until the service has deleted the user
     // too.
     181 PROVISIONED_USERS: subscription::ProvisionedUsers => Retained, [KeepLatestBy(latest::copy_scim_accounts)], Omit, Unrelated;
     182 REVIEWS: review::AccessReviews => NoUsers, [Hold(hold::REVIEWS)], Omit, OmittedForGroups;
-    // Holds only ids, as proof that access was reviewed.
+    // Holds only IDs, as proof that access was reviewed.
     183 REVIEW_ITEMS: review::ReviewItems => Retained, [RollBack], Omit, Unrelated;
     184 ORGANISATIONS: organisation::Organisations => NoUsers,
         [List(groups::compare_organisation)], Rewrite(rewrite::scrub_organisation), OmittedForGroups;
     185 CLIENT_STATS: stats::ClientStats => NoUsers, [RollBack], Omit, Unrelated;
     186 APPLIED_ITEMS: crate::applied_config::AppliedItems => NoUsers, [RollBack], Omit, Unrelated;
-    // Holds the user's id, encrypted, for as long as one of their tokens may be valid.
+    // Holds the user's ID, encrypted, for as long as one of their tokens may be valid.
     187 ERASED_SUBJECTS: token::ErasedSubjects => Retained, [RollBack], Omit, Unrelated;
-    // Holds the id of a role's holder until an operator applies or drops the date.
+    // Holds the ID of a role's holder until an operator applies or drops the date.
     188 HELD_ROLE_ENDS: restore::HeldRoleEnds => Retained, [RollBack], Keep, Unrelated;
-    // Holds user ids until an operator acknowledges the list.
+    // Holds user IDs until an operator acknowledges the list.
     189 REVERTED_RESTRICTIONS: restore::RevertedRestrictions => Retained, [RollBack], Omit, Unrelated;
     // The leader counts the queues again within seconds.
     195 QUEUE_LIMITS: outbox::QueueLimits => NoUsers, [RollBack], Omit, Unrelated;
     196 INCARNATION_TAGS: restore::IncarnationTags => NoUsers, [RollBack], Keep, Unrelated;
-    // Holds an erased user's id, encrypted, for two weeks.
+    // Holds an erased user's ID, encrypted, for two weeks.
     197 ERASURE_NOTICES: erasure::ErasureNotices => Retained, [RollBack], Omit, Unrelated;
     // Derived from accounts and memberships by the leader.
     198 SCHEDULED_EVENTS: schedule::ScheduledEvents => Purged(1, schedule::purge), [RollBack], Omit, OmittedForUsers;

@@ -11,7 +11,7 @@ use http::header::AGE;
 
 /// The name of the query parameter.
 pub(crate) const STALE: &str = "stale";
-/// The `ResponseAge` value for any older state, and for a node that has not heard from a quorum since it started (RFC 9111
+/// The `Age` value for any older state, and for a node that has not heard from a quorum since it started (RFC 9111
 /// §1.2.2).
 const MAX_AGE_SECONDS: u64 = 1 << 31;
 
@@ -26,7 +26,7 @@ impl ResponseAge {
         let _ = self.0.set(age);
     }
 
-    /// Adds the `ResponseAge` header to the response (RFC 9111 §5.1).
+    /// Adds the `Age` header to the response (RFC 9111 §5.1).
     pub(crate) fn add_header(&self, mut response: Response) -> Response {
         if let Some(age) = self.0.get() {
             response.headers_mut().insert(AGE, HeaderValue::from(age.as_secs().min(MAX_AGE_SECONDS)));

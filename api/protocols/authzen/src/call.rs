@@ -17,7 +17,7 @@ const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 const MAX_REQUEST_ID_BYTES: usize = 256;
 
 /// A request authenticated with a client's own token (client credentials grant). The token was verified after a
-/// `ReadIndexClient`, so all later reads on this node include every change that was acknowledged before the request arrived.
+/// `ReadIndex`, so all later reads on this node include every change that was acknowledged before the request arrived.
 pub(crate) struct AccessCall<B> {
     pub(crate) requester: DecisionClient,
     pub(crate) request: StoreRequest,

@@ -20,7 +20,7 @@ enum Actor {
 use Actor::{Administrator, Applicant, Member};
 
 /// One request and its expected response. In a path, `{shown}` is the registration or request that the dashboard last
-/// received, and `{member}` is the member. `reads` maps JSON pointers into the response to the values that the
+/// received, and `{member}` is the member. `expected` maps JSON pointers into the response to the values that the
 /// dashboard reads; null accepts any non-null value.
 struct DashboardStep {
     actor: Actor,

@@ -72,7 +72,8 @@ async fn certificate_authenticates_the_matching_client() {
 const EXCHANGE: &str = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Atoken-exchange&client_id=cli\
                         &subject_token_type=urn%3Ax-woad%3Atoken-type%3Atls-certificate";
 
-/// Like [`fixture_with_certificate`], plus the user Anna, to whom Alice's certificate is linked, and the public client `cli`.
+/// Like [`fixture_with_certificate`], plus the user Anna, to whom Alice's certificate is linked, and the public client
+/// `cli`.
 fn fixture_with_linked_certificate(file: &str) -> Fixture {
     let fixture = fixture_with_certificate(file);
     fixture.insert_anna();

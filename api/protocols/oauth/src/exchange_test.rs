@@ -20,14 +20,14 @@ pub(crate) fn decode_claims(token: &Value) -> Value {
 }
 
 impl Fixture {
-    /// Like [`Fixture::with_user`], plus the client `create_fts_client`, which may exchange any token.
+    /// Like [`Fixture::with_user`], plus the client `fts`, which may exchange any token.
     pub(crate) fn with_fts() -> Self {
         let fixture = Self::with_user();
         fixture.create_fts_client("openid offline_access storage.read:/");
         fixture
     }
 
-    /// Creates the client `create_fts_client` and its exchange policy.
+    /// Creates the client `fts` and its exchange policy.
     pub(crate) fn create_fts_client(&self, scopes: &str) {
         let grants = ["urn:ietf:params:oauth:grant-type:token-exchange", "refresh_token"];
         let fields = ClientPatch {

@@ -78,8 +78,8 @@ impl Fixture {
         let url = self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
             let session = session::validate(tx, &vo(), &hash)?.unwrap();
-            let arrival = AuthorizeContext { request: &request, session: Some(&session), login_after_ms: None };
-            approve(tx, &realm, &arrival, ConsentSource::JustGiven(&approval), &seed, &Caller::system())
+            let context = AuthorizeContext { request: &request, session: Some(&session), login_after_ms: None };
+            approve(tx, &realm, &context, ConsentSource::JustGiven(&approval), &seed, &Caller::system())
         });
         url.as_str().to_owned()
     }

@@ -38,7 +38,7 @@ fn run_query(
     })
 }
 
-/// Follows the cursors from the first page to the last, three resources at a time, and returns their ids.
+/// Follows the cursors from the first page to the last, three resources at a time, and returns their IDs.
 fn collect_ids_by_cursor(fixture: &Fixture, lists: Option<&RealmLists>, users: bool, extra: &Value) -> Vec<String> {
     let (mut cursor, mut ids, mut pages) = (Value::from(""), Vec::new(), 0);
     while let Some(position) = cursor.as_str() {

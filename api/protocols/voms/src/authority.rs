@@ -104,8 +104,8 @@ impl AttributeAuthority {
         })
     }
 
-    /// Validates the client's certificate and returns its identity. If `allow_host` is set, a server-only certificate is
-    /// accepted too.
+    /// Validates the client's certificate and returns its identity. If `allow_host` is set, a server-only certificate
+    /// is accepted too.
     fn validate_client_certificate(
         &self,
         client: &ClientInfo<'_>,

@@ -1,9 +1,9 @@
 //! The VOMS protocols: requests for attribute certificates and member lists, and their responses.
 //!
 //! A client connects over TLS with its certificate, sends one request and reads until the server closes the connection.
-//! [`RequestParser`] parses the bytes as they arrive; [`reply`] and [`members`] build the response bytes. There are three
-//! kinds of clients, whose [`Dialect`]s differ. [`routes`] serves the same information to programs that do not speak
-//! VOMS.
+//! [`RequestParser`] parses the bytes as they arrive; [`reply`] and [`members`] build the response bytes. There are
+//! three kinds of clients, whose [`Dialect`]s differ. [`routes`] serves the same information to programs that do not
+//! speak VOMS.
 
 mod authority;
 mod dialect;

@@ -63,7 +63,8 @@ impl ClassifiedError for ConnectionTestError {
     }
 }
 
-/// The result of a test. Inner error: see [`ConnectionTestError`]. Outer error: the caller lacks permission, or the store failed.
+/// The result of a test. Inner error: see [`ConnectionTestError`]. Outer error: the caller lacks permission, or the
+/// store failed.
 pub type ConnectionTestResult<T> = Result<Result<T, ConnectionTestError>, StoreError>;
 
 fn flatten_result<T>(result: Result<Result<T, ConnectionTestError>, ConnectorError>) -> ConnectionTestResult<T> {

@@ -214,9 +214,9 @@ pub fn has_queryable_source(view: &View<'_>, realm: &RealmId) -> Result<bool, Ab
 }
 
 impl SourceRequestContext<'_> {
-    /// Updates the account behind a credential from its directory or endpoint, if the last response is older than `max_age`.
-    /// Returns false only if that source no longer lists the user. The credential itself is validated afterwards, by the
-    /// transaction that redeems it.
+    /// Updates the account behind a credential from its directory or endpoint, if the last response is older than
+    /// `max_age`. Returns false only if that source no longer lists the user. The credential itself is validated
+    /// afterwards, by the transaction that redeems it.
     ///
     /// # Errors
     /// When the source is unavailable and its last response is older than `keep_for`, or the store fails.
@@ -270,9 +270,9 @@ pub async fn refresh_user(
     }
 }
 
-/// Runs [`SourceRequestContext::confirm_user`] as a [`SessionCheck`](woad_http::SessionCheck). While the source is down for longer
-/// than `keep_for`, the browser is treated as signed out instead of getting an error, so that it can sign in as another
-/// user.
+/// Runs [`SourceRequestContext::confirm_user`] as a [`SessionCheck`](woad_http::SessionCheck). While the source is down
+/// for longer than `keep_for`, the browser is treated as signed out instead of getting an error, so that it can sign in
+/// as another user.
 #[must_use]
 pub fn confirm_session<'a>(
     services: &'a Services,

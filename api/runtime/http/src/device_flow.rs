@@ -25,7 +25,7 @@ const MIN_INTERVAL_MS: u32 = INTERVAL_SECONDS * 1_000 - TOLERANCE_MS;
 
 /// This node's limits on device polling and on device code requests.
 pub struct DeviceFlowLimiter {
-    /// For each device that polled: half of its code's hash, and the time of its last poll in ms since `began`.
+    /// For each device that polled: half of its code's hash, and the time of its last poll in ms since `started_at`.
     polls: Box<[AtomicU64]>,
     key: RandomState,
     started_at: Instant,
@@ -63,8 +63,8 @@ impl DeviceFlowLimiter {
     }
 
     /// Admits a device code request or pushed request from a client without credentials, and counts it against the
-    /// client's IP address, because each one creates a record on every replica. `resource` names the resource in the error
-    /// message.
+    /// client's IP address, because each one creates a record on every replica. `resource` names the resource in the
+    /// error message.
     ///
     /// # Errors
     /// 429, when the IP address has made too many requests.

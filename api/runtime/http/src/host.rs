@@ -13,8 +13,8 @@ use crate::services::Services;
 /// Returns the request's host.
 ///
 /// # Errors
-/// [`HttpRequestError::ConflictingHeaders`] when the request specifies no host or two; [`HttpRequestError::Misdirected`]
-/// when the value is not a valid host.
+/// [`HttpRequestError::ConflictingHeaders`] when the request specifies no host or two;
+/// [`HttpRequestError::Misdirected`] when the value is not a valid host.
 pub fn from_parts(parts: &Parts) -> Result<HostName, HttpRequestError> {
     parse_host(&parts.uri, &parts.headers)
 }

@@ -110,7 +110,7 @@ impl IdempotencyKey {
         let expires_ms = tx.now().plus_ms(RETENTION_MS).0;
         let row =
             IdempotencyRecord { request_hash: self.request_hash.to_vec(), created_id: created.to_owned(), expires_ms };
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<IdempotencyRecords>(self.record_key.clone(), row)?;
         Ok(())
     }

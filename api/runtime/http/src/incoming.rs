@@ -1,4 +1,4 @@
-//! A request as passed to a `Requirement`, with methods to read its parameters and body.
+//! A request as passed to a `RouteRequirement`, with methods to read its parameters and body.
 
 use std::sync::Arc;
 

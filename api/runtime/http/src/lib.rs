@@ -1,7 +1,8 @@
 //! The HTTP runtime shared by all endpoints: request context, authentication, errors, limits and the server.
 //!
 //! A protocol declares [`Routes`], each with a [`RouteRequirement`] that turns a request into its handler's input.
-//! [`middleware::wrap`] adds limits, headers, logging and metrics around them, and [`server::serve`] serves the connections.
+//! [`middleware::wrap`] adds limits, headers, logging and metrics around them, and [`server::serve`] serves the
+//! connections.
 
 mod auth_attempt;
 mod auth_throttle;

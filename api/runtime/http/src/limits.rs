@@ -44,8 +44,8 @@ pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 pub const PROXY_HEADER_TIMEOUT: Duration = Duration::from_secs(3);
 /// Maximum size of the PROXY protocol header in bytes: the addresses, and the client TLS details that some proxies add.
 pub const MAX_PROXY_HEADER_BYTES: usize = 4 * 1024;
-/// How long a connection younger than [`NEW_CONNECTION_AGE`] may still take to send a request when the node shuts down. The request
-/// may already be on its way.
+/// How long a connection younger than [`NEW_CONNECTION_AGE`] may still take to send a request when the node shuts down.
+/// The request may already be on its way.
 pub const SHUTDOWN_GRACE: Duration = Duration::from_millis(250);
 /// The age below which a connection is granted [`SHUTDOWN_GRACE`].
 pub const NEW_CONNECTION_AGE: Duration = Duration::from_secs(1);

@@ -111,8 +111,8 @@ impl LoadShedder {
         })
     }
 
-    /// Scales the request limit to this many thousandths, but never below [`MIN_CONCURRENT_REQUESTS`]: memory that is never
-    /// released must not block the node permanently.
+    /// Scales the request limit to this many thousandths, but never below [`MIN_CONCURRENT_REQUESTS`]: memory that is
+    /// never released must not block the node permanently.
     pub fn set_capacity(&self, permille: usize) {
         self.capacity_permille.store(permille.min(FULL_PERMILLE), Ordering::Relaxed);
         self.metrics.allowed.set(i64::try_from(self.allowed_requests()).unwrap_or(i64::MAX));

@@ -37,7 +37,8 @@ impl MediaType {
     /// Checks that a body is declared as this type, uses an ASCII-compatible charset, and is not compressed.
     ///
     /// # Errors
-    /// [`HttpRequestError::UnsupportedMediaType`], [`HttpRequestError::UnsupportedEncoding`], [`HttpRequestError::ConflictingHeaders`].
+    /// [`HttpRequestError::UnsupportedMediaType`], [`HttpRequestError::UnsupportedEncoding`],
+    /// [`HttpRequestError::ConflictingHeaders`].
     pub fn check(self, headers: &HeaderMap) -> Result<(), HttpRequestError> {
         let identity = |value: &http::HeaderValue| value.as_bytes().eq_ignore_ascii_case(b"identity");
         if !headers.get_all(CONTENT_ENCODING).iter().all(identity) {

@@ -43,7 +43,8 @@ pub const DOUBLE_SLASH_PATHS: [&str; 4] =
 /// [`Routes::allow_double_slash`](crate::Routes::allow_double_slash).
 const DOUBLE_SLASH_PREFIXES: [&str; 2] = ["//scim/", "//iam/"];
 
-/// Wraps a router so that every request passes this module's checks. `responder` determines how rejections are rendered.
+/// Wraps a router so that every request passes this module's checks. `responder` determines how rejections are
+/// rendered.
 pub fn wrap(router: Router, responder: impl Into<RejectionResponder>, metrics: Metrics) -> Router {
     wrap_with_realms(router, responder, metrics, None)
 }

@@ -32,8 +32,8 @@ impl WorkPacer {
     }
 }
 
-/// Runs `step` repeatedly while it reports more work, for at most `max_duration`. Each step sees this node's newest state,
-/// which is never older than what the request has already read.
+/// Runs `step` repeatedly while it reports more work, for at most `max_duration`. Each step sees this node's newest
+/// state, which is never older than what the request has already read.
 ///
 /// # Errors
 /// The error returned by a step, or the store's failure converted to the protocol's error.

@@ -1,8 +1,8 @@
 //! Password hashing on a bounded pool, with limits on concurrent hashes and on waiting requests.
 //!
 //! A hash takes tens of milliseconds of CPU time and 19 MiB. Without a bound, a burst of sign-ins would exhaust the
-//! node's memory and take its other requests down too. Sign-ins wait for a [`SignInPermit`] before their first transaction, so
-//! that a burst's transactions run at the pace of the hashes, and a rejected sign-in costs nothing.
+//! node's memory and take its other requests down too. Sign-ins wait for a [`SignInPermit`] before their first
+//! transaction, so that a burst's transactions run at the pace of the hashes, and a rejected sign-in costs nothing.
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
@@ -23,7 +23,8 @@ pub const DEFAULT_QUEUE: usize = 64;
 /// Maximum time that a sign-in waits for its permit. Without a quorum, each sign-in ahead of it uses its whole
 /// deadline.
 const MAX_WAIT: Duration = Duration::from_secs(15);
-/// The `nice` value of a hashing thread. It gets about a tenth of the CPU time that each competing thread of normal priority gets.
+/// The `nice` value of a hashing thread. It gets about a tenth of the CPU time that each competing thread of normal
+/// priority gets.
 const NICENESS: i32 = 10;
 
 /// The pool's failure to hash a password.
@@ -113,7 +114,7 @@ impl PasswordPool {
     /// Hashes a new password with a fresh salt.
     ///
     /// # Errors
-    /// Inner: the password is not acceptable. Outer: see [`PasswordPoolError`].
+    /// Inner error: the password is not acceptable. Outer error: see [`PasswordPoolError`].
     pub async fn hash(
         &self,
         password: Zeroizing<String>,

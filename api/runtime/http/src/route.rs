@@ -1,7 +1,7 @@
 //! Routes that declare their authentication requirement.
 //!
-//! Besides the state, a handler takes one [`RouteRequirement`]: the conditions that a request must meet before the handler
-//! runs, and the only access to the request's content. A route without conditions must therefore declare
+//! Besides the state, a handler takes one [`RouteRequirement`]: the conditions that a request must meet before the
+//! handler runs, and the only access to the request's content. A route without conditions must therefore declare
 //! [`PublicCall`](crate::PublicCall), and a route that declares nothing does not compile.
 
 use std::future::Future;
@@ -158,7 +158,7 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> {
     }
 
     /// Also serves each path with a second leading `/`: some clients join an issuer that ends in `/` and a path.
-    /// [`edge`](crate::edge) decides which of these requests are admitted.
+    /// The [`middleware`](crate::middleware) decides which of these requests are admitted.
     #[must_use]
     pub const fn allow_double_slash(mut self) -> Self {
         self.double_slash = true;
@@ -177,7 +177,7 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> {
         self.declared.iter().map(|route| (&route.method, route.path, route.requirement))
     }
 
-    /// Converts the routes to a router, without a fallback or [`edge`](crate::edge).
+    /// Converts the routes to a router, without a fallback or the [`middleware`](crate::middleware).
     pub fn into_router(self, state: S) -> Router {
         let error_format = self.error_format;
         let mut paths: Vec<(&'static str, MethodRouter<S>, bool, bool)> = Vec::new();

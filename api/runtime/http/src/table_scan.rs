@@ -5,8 +5,9 @@ use raft_store_core::{AbortError, Freshness, Read, Store, StoreError, StoreReque
 use woad_identity::access::{Permission, ReadAccess, authorize_read};
 use woad_identity::{Caller, RealmId};
 
-/// Applies `map_record` to each record of a table and collects the results, for a caller with this permission. `load_page` reads
-/// the records after a key, and an empty page ends the scan. Returns `None` if there are more than `max_records` records.
+/// Applies `map_record` to each record of a table and collects the results, for a caller with this permission.
+/// `load_page` reads the records after a key, and an empty page ends the scan. Returns `None` if there are more than
+/// `max_records` records.
 ///
 /// The pages are read at different times, so a record written during the scan may or may not be included.
 ///

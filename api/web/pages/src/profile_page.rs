@@ -59,8 +59,8 @@ impl ProfilePageContent {
     }
 }
 
-/// Renders the page during a sign-in, with the errors of the previous submission. `redirects_to_client` is set if the response to
-/// its form may redirect to a client.
+/// Renders the page during a sign-in, with the errors of the previous submission. `redirects_to_client` is set if the
+/// response to its form may redirect to a client.
 pub(crate) async fn render(
     visit: &PageRequest,
     page: ProfilePageContent,

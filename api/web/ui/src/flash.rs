@@ -70,8 +70,8 @@ impl FlashMessage {
         continuation::sign(read, realm, ContinuationKind::ActionOutcome, &payload)
     }
 
-    /// Decodes what [`encode`](Self::encode) produced for this user. Returns `None` if it is invalid, has expired, or is
-    /// for another user.
+    /// Decodes what [`encode`](Self::encode) produced for this user. Returns `None` if it is invalid, has expired, or
+    /// is for another user.
     pub(crate) fn decode(
         read: &impl Read,
         realm: &RealmId,

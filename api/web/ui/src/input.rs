@@ -57,7 +57,7 @@ pub struct FormInput {
     /// Whether the field is required.
     pub required: bool,
     /// The stored value when the form was opened, so that submitting it changes only the fields that were edited. See
-    /// [`crate::written`].
+    /// [`crate::field_change`].
     pub was: Option<String>,
 }
 

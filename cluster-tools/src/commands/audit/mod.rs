@@ -47,7 +47,8 @@ pub(crate) enum AuditCommand {
 /// Selects an audit chain.
 #[derive(Args, Clone)]
 pub(crate) struct AuditChainArgs {
-    /// Realm ID, which can also be the first argument. Default: the cluster's own audit log; `WOAD_REALM` is ignored here.
+    /// Realm ID, which can also be the first argument. Default: the cluster's own audit log; `WOAD_REALM` is ignored
+    /// here.
     #[arg(long, value_name = "REALM")]
     realm: Option<String>,
 }

@@ -45,7 +45,7 @@ struct ImportSourceArgs<A: Args> {
     #[command(flatten)]
     source: A,
     #[command(flatten)]
-    how: ImportOptions,
+    options: ImportOptions,
 }
 
 #[derive(Args)]
@@ -91,11 +91,11 @@ pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<
         })?;
         return lines::run(operator, lines).await;
     };
-    let (ImportCommand::Indigo(ImportSourceArgs { how: options, .. })
-    | ImportCommand::Voms(ImportSourceArgs { how: options, .. })
-    | ImportCommand::Keycloak(ImportSourceArgs { how: options, .. })
-    | ImportCommand::File(ImportSourceArgs { how: options, .. })
-    | ImportCommand::Scim(ImportSourceArgs { how: options, .. })) = &source;
+    let (ImportCommand::Indigo(ImportSourceArgs { options, .. })
+    | ImportCommand::Voms(ImportSourceArgs { options, .. })
+    | ImportCommand::Keycloak(ImportSourceArgs { options, .. })
+    | ImportCommand::File(ImportSourceArgs { options, .. })
+    | ImportCommand::Scim(ImportSourceArgs { options, .. })) = &source;
     let realm = operator.admin.call_with_retries(|| ApiCall::new(&realm::SHOW, &[&options.realm])).await?;
     let mut plan = match &source {
         ImportCommand::Indigo(args) => {

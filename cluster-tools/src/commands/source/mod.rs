@@ -93,7 +93,7 @@ fn preset_parser() -> PossibleValuesParser {
 #[derive(Args)]
 pub(crate) struct CreateSourceArgs {
     #[command(flatten)]
-    manager: SourceArgs,
+    source: SourceArgs,
     /// Type of identity source.
     #[arg(long, value_parser = preset_parser())]
     preset: String,
@@ -107,7 +107,7 @@ pub(crate) struct CreateSourceArgs {
 #[derive(Args)]
 pub(crate) struct UpdateSourceArgs {
     #[command(flatten)]
-    manager: SourceArgs,
+    source: SourceArgs,
     /// Save without testing the connection.
     #[arg(long)]
     untested: bool,
@@ -118,7 +118,7 @@ pub(crate) struct UpdateSourceArgs {
 #[derive(Args)]
 pub(crate) struct DeleteSourceArgs {
     #[command(flatten)]
-    manager: SourceArgs,
+    source: SourceArgs,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
 }
@@ -126,7 +126,7 @@ pub(crate) struct DeleteSourceArgs {
 #[derive(Args)]
 pub(crate) struct TestSourceArgs {
     #[command(flatten)]
-    manager: SourceArgs,
+    source: SourceArgs,
     /// Type of identity source, if it does not exist yet.
     #[arg(long, value_parser = preset_parser())]
     preset: Option<String>,
@@ -143,13 +143,13 @@ pub(crate) struct PreviewSourceArgs {
     #[arg(long, value_name = "FILE", conflicts_with = "user")]
     claims_file: Option<PathBuf>,
     #[command(flatten)]
-    tried: TestSourceArgs,
+    test: TestSourceArgs,
 }
 
 #[derive(Args)]
 pub(crate) struct SyncSourceArgs {
     #[command(flatten)]
-    manager: SourceArgs,
+    source: SourceArgs,
     /// Only count the changes that would be made.
     #[arg(long)]
     dry_run: bool,
@@ -161,7 +161,7 @@ pub(crate) struct SyncSourceArgs {
 #[derive(Args)]
 pub(crate) struct CreateScimKeyArgs {
     #[command(flatten)]
-    manager: SourceArgs,
+    source: SourceArgs,
     /// Lifetime of the key. Default: unlimited.
     #[arg(long, value_name = "DURATION", value_parser = duration::parse_seconds)]
     ttl: Option<u32>,
@@ -170,7 +170,7 @@ pub(crate) struct CreateScimKeyArgs {
 #[derive(Args)]
 pub(crate) struct DeleteScimKeyArgs {
     #[command(flatten)]
-    manager: SourceArgs,
+    source: SourceArgs,
     /// Key ID, as listed by `woadctl source show`.
     key: String,
     #[command(flatten)]
@@ -199,7 +199,7 @@ pub(crate) struct MoveUsersArgs {
 
 pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> Result<(), CliError> {
     match command {
-        SourceCommand::Create(CreateSourceArgs { manager: SourceArgs { realm, id }, preset, untested, settings }) => {
+        SourceCommand::Create(CreateSourceArgs { source: SourceArgs { realm, id }, preset, untested, settings }) => {
             let body = CreateSourceRequest { id, preset, settings: settings.into_settings()?, untested };
             operator.call_and_show(ApiCall::with_body(&api::CREATE, &[&realm], &body), view::render_source).await
         }
@@ -209,7 +209,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
         SourceCommand::Show(source) => {
             operator.call_and_show(ApiCall::new(&api::SHOW, &source.path_params()), view::render_source).await
         }
-        SourceCommand::Update(UpdateSourceArgs { manager: source, untested, settings }) => {
+        SourceCommand::Update(UpdateSourceArgs { source, untested, settings }) => {
             let settings = Some(settings.into_settings()?)
                 .filter(|given| !given.is_empty())
                 .ok_or_else(|| empty_update_error("source update"))?;
@@ -224,7 +224,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
                 )
                 .await
         }
-        SourceCommand::Delete(DeleteSourceArgs { manager: source, confirmation }) => {
+        SourceCommand::Delete(DeleteSourceArgs { source, confirmation }) => {
             let question =
                 format!("Delete identity source {}? Users will no longer be able to sign in with it.", source.id);
             operator.confirm(&confirmation, ApiCall::new(&api::SHOW, &source.path_params()), &question).await?;
@@ -232,7 +232,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
                 .delete(ApiCall::new(&api::DELETE, &source.path_params()), "identity source", source.id.as_str())
                 .await
         }
-        SourceCommand::Test(TestSourceArgs { manager: source, preset, settings }) => {
+        SourceCommand::Test(TestSourceArgs { source, preset, settings }) => {
             let body = TestSourceRequest { preset, settings: settings.into_settings()?, person: String::new() };
             operator
                 .call_and_show(ApiCall::with_body(&api::TEST, &source.path_params(), &body), view::render_test_result)
@@ -241,7 +241,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
         SourceCommand::Preview(PreviewSourceArgs {
             user: user_ref,
             claims_file,
-            tried: TestSourceArgs { manager: source, preset, settings },
+            test: TestSourceArgs { source, preset, settings },
         }) => {
             let claims = claims_file
                 .map(|path| input::read_json_object(&path))
@@ -258,7 +258,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
         }
         SourceCommand::Sync(args) => synchronise(operator, args).await,
         SourceCommand::Users(source) => list_users(operator, &source).await,
-        SourceCommand::Key(ScimKeyCommand::Create(CreateScimKeyArgs { manager: source, ttl })) => {
+        SourceCommand::Key(ScimKeyCommand::Create(CreateScimKeyArgs { source, ttl })) => {
             let call = ApiCall::with_body(
                 &api::CREATE_KEY,
                 &source.path_params(),
@@ -270,7 +270,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> R
                 })
                 .await
         }
-        SourceCommand::Key(ScimKeyCommand::Delete(DeleteScimKeyArgs { manager: source, key, confirmation })) => {
+        SourceCommand::Key(ScimKeyCommand::Delete(DeleteScimKeyArgs { source, key, confirmation })) => {
             let question = format!("Delete SCIM key {key}? Requests that use it will be rejected.");
             operator.confirm(&confirmation, ApiCall::new(&api::SHOW, &source.path_params()), &question).await?;
             operator
@@ -308,7 +308,7 @@ async fn list_users(operator: &OperatorContext, source: &SourceArgs) -> Result<(
 /// Starts a synchronisation and waits for its report. The leader runs it, whether or not this command keeps waiting.
 async fn synchronise(
     operator: &OperatorContext,
-    SyncSourceArgs { manager: source, dry_run, suspend_up_to }: SyncSourceArgs,
+    SyncSourceArgs { source, dry_run, suspend_up_to }: SyncSourceArgs,
 ) -> Result<(), CliError> {
     let requested = operator
         .call(ApiCall::with_body(&api::SYNC, &source.path_params(), &SyncSourceRequest { dry_run, suspend_up_to }))

@@ -8,8 +8,8 @@ use aho_corasick::{AhoCorasick, MatchKind};
 use regex::{Captures, Regex};
 use serde_json::{Map, Value};
 
-/// The log fields that contain no personal data, apart from what [`SENSITIVE_PATTERNS`] finds in them. The values of all other
-/// fields are replaced entirely, so a new field is treated as personal until it is listed here.
+/// The log fields that contain no personal data, apart from what [`SENSITIVE_PATTERNS`] finds in them. The values of
+/// all other fields are replaced entirely, so a new field is treated as personal until it is listed here.
 const SAFE_LOG_FIELDS: [&str; 62] = [
     "@type",
     "address",

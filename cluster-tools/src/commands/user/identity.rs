@@ -44,7 +44,7 @@ pub(crate) struct AddCertificateArgs {
     #[command(flatten)]
     certificate: CertificateArgs,
     #[command(flatten)]
-    rank: LabelAndPrimaryArgs,
+    label_and_primary: LabelAndPrimaryArgs,
 }
 
 /// Options for a certificate or key that is being added.
@@ -73,7 +73,7 @@ impl CertificateArgs {
 
 impl AddCertificateArgs {
     pub(super) fn into_request(self) -> Result<ApiCall, CliError> {
-        let Self { certificate, rank: LabelAndPrimaryArgs { label, primary } } = self;
+        let Self { certificate, label_and_primary: LabelAndPrimaryArgs { label, primary } } = self;
         let body = Certificate { label, primary, ..certificate.build_body()? };
         Ok(certificate.user.request_with_body(&ADD_CERTIFICATE, &[], &body))
     }
@@ -101,7 +101,7 @@ pub(crate) struct AddSshKeyArgs {
     #[arg(long, value_name = "FILE")]
     file: PathBuf,
     #[command(flatten)]
-    rank: LabelAndPrimaryArgs,
+    label_and_primary: LabelAndPrimaryArgs,
 }
 
 #[derive(Args)]
@@ -115,7 +115,7 @@ pub(crate) struct RemoveSshKeyArgs {
 impl SshKeyCommand {
     pub(super) fn into_request(self) -> Result<ApiCall, CliError> {
         Ok(match self {
-            Self::Add(AddSshKeyArgs { user, file, rank: LabelAndPrimaryArgs { label, primary } }) => {
+            Self::Add(AddSshKeyArgs { user, file, label_and_primary: LabelAndPrimaryArgs { label, primary } }) => {
                 let value = input::read_text(&file)?.trim().to_owned();
                 user.request_with_body(&ADD_SSH_KEY, &[], &SshKey { value, label, primary })
             }

@@ -1,4 +1,4 @@
-//! Commands for a VO's signing keys and certificates, and for the `print_vomses` and `.lsc` entries derived from them.
+//! Commands for a VO's signing keys and certificates, and for the `vomses` and `.lsc` entries derived from them.
 
 use std::path::PathBuf;
 

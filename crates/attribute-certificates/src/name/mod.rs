@@ -89,7 +89,7 @@ impl X500Name {
     }
 
     /// Formats the name as OpenSSL 1 and Java software do, without escaping slashes and plus signs. The result differs
-    /// from [`Self::slash`] only if a value contains one of those, or an RDN has several attributes.
+    /// from [`Self::to_openssl`] only if a value contains one of those, or an RDN has several attributes.
     #[must_use]
     pub fn to_legacy_openssl(&self) -> String {
         openssl::format_name(&self.0, openssl::EscapeStyle::Legacy)
@@ -120,7 +120,8 @@ impl X500Name {
 }
 
 impl std::fmt::Display for X500Name {
-    /// Formats like [`X500Name::to_openssl`], but leaves non-ASCII characters readable. [`X500Name::parse`] accepts the result.
+    /// Formats like [`X500Name::to_openssl`], but leaves non-ASCII characters readable. [`X500Name::parse`] accepts the
+    /// result.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(&openssl::format_name(&self.0, openssl::EscapeStyle::Readable))
     }

@@ -153,7 +153,7 @@ fn format_date(timestamp: i64) -> String {
         .map_or_else(|_| timestamp.to_string(), |timestamp| timestamp.date().to_string())
 }
 
-/// Returns the certificate at index `index` followed by its CAs. Unrelated certificates are dropped.
+/// Returns the certificate at `index` followed by its CAs. Unrelated certificates are dropped.
 fn build_chain(mut certificates: Vec<Vec<u8>>, index: usize) -> Vec<Vec<u8>> {
     let names = |der: &[u8]| {
         let (_, parsed) = X509Certificate::from_der(der).ok()?;

@@ -1,5 +1,5 @@
 //! The subset of the age v1 format (<https://c2sp.org/age>) that backups need: X25519 recipients and the encrypted
-//! stream. For why it is implemented here, see `docs/internals/adr/0041-age-without-its-crate.md`.
+//! stream. For why it is implemented here, see `docs/internals/adr/0041-backups-use-the-age-format.md`.
 
 mod decryptor;
 mod encryptor;

@@ -99,8 +99,8 @@ impl SmtpClient {
         let transaction = timeout_at(deadline, self.begin_transaction(message.envelope())).await;
         let mut connection = transaction.map_err(|_| EmailDeliveryError::ServerUnavailable(timed_out()))??;
         on_reached();
-        // The server works, so a failure from here on counts against this email. Otherwise a few recipients at which the server
-        // hangs would be retried without backoff, and occupy every connection.
+        // The server works, so a failure from here on counts against this email. Otherwise a few recipients at which
+        // the server hangs would be retried without backoff, and occupy every connection.
         let send_recipients = async {
             for to in message.envelope().to() {
                 connection.command(Rcpt::new(to.clone(), Vec::new())).await?;

@@ -14,8 +14,8 @@ pub(super) struct QueueRotation {
 }
 
 impl QueueRotation {
-    /// Offers each message to `start`, which returns whether a connection was free for it. Messages of one queue and priority keep
-    /// their order.
+    /// Offers each message to `start`, which returns whether a connection was free for it. Messages of one queue and
+    /// priority keep their order.
     pub(super) fn offer(
         &mut self,
         mut due: Vec<StoredRecord<Outbox>>,

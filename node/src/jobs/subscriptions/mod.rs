@@ -1,4 +1,5 @@
-//! Tells other systems of events: see [`woad_events`]. Each receiver has a task of its own, so a slow one delays no other.
+//! The job that delivers events to subscriptions (see [`woad_events`]). Each subscription has its own task, so that a
+//! slow receiver does not delay the others.
 
 mod provision;
 mod push;

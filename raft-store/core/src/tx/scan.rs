@@ -11,8 +11,8 @@ use crate::table::{RecordSet, SetAccessPath, Table, is_set_declared};
 use crate::view::deduplicate;
 
 impl Tx<'_> {
-    /// Returns the typed keys of the set's records (see [`member_keys`](Self::member_keys)), guarded by the set's epoch: if
-    /// another transaction adds, removes or changes one of the records, this one conflicts.
+    /// Returns the typed keys of the set's records (see [`member_keys`](Self::member_keys)), guarded by the set's
+    /// epoch: if another transaction adds, removes or changes one of the records, this one conflicts.
     pub(super) fn guarded_member_keys<S: RecordSet>(&self, of: &[u8]) -> Result<Vec<Vec<u8>>, AbortError> {
         const { assert!(is_set_declared::<S>(), "not a set of its table") }
         backfill::ensure_set_readable::<S>(self)?;

@@ -20,7 +20,8 @@ const MIN_WAL_BYTES: u64 = 48 * 1024;
 const WAL_GROWTH_TIMEOUT: Duration = Duration::from_secs(20);
 /// The time allowed for a node to detect that its store is unusable.
 const DETECTION_TIMEOUT: Duration = Duration::from_secs(15);
-/// The number of manifest positions to corrupt: this many in the quick profile, `FULL_MANIFEST_POSITIONS` in the full one.
+/// The number of manifest positions to corrupt: this many in the quick profile, `FULL_MANIFEST_POSITIONS` in the full
+/// one.
 const QUICK_MANIFEST_POSITIONS: u64 = 5;
 const FULL_MANIFEST_POSITIONS: u64 = 20;
 

@@ -28,7 +28,8 @@ impl ScenarioRun {
     /// Pauses a follower until the other nodes have purged the entries that it needs. The follower stays paused.
     pub(crate) async fn pause_until_log_purged(&mut self, index: usize) -> Result<()> {
         self.node(index)?.pause()?;
-        // Entries reach the follower's socket buffer until the leader closes the connection, and it may append them when it wakes.
+        // Entries reach the follower's socket buffer until the leader closes the connection, and it may append them
+        // when it wakes.
         tokio::time::sleep(DISCONNECT_DELAY).await;
         let (others, mut last) = (self.other_nodes(index), 0);
         for other in &others {

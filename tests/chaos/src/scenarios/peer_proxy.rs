@@ -102,8 +102,8 @@ async fn corrupted_snapshot(ctx: &mut ScenarioRun) -> Result<()> {
     let before = ctx.read_metric(follower, "woad_snapshot_installs_total").await?;
     ctx.pause_until_log_purged(follower).await?;
     let proxy = ctx.fixture.proxies.get(follower).context("no proxy in front of the node")?;
-    // Only the checksum reveals a changed value. Every transfer is corrupted, because the first ones to arrive may be those
-    // that the leader abandoned while the follower was paused.
+    // Only the checksum reveals a changed value. Every transfer is corrupted, because the first ones to arrive may be
+    // those that the leader abandoned while the follower was paused.
     proxy.corrupt(MARKER.as_bytes());
     ctx.node(follower)?.resume()?;
     let outcome = async || {

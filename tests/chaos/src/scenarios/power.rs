@@ -16,7 +16,8 @@ use crate::verdict::OrViolation as _;
 
 /// Slow flushes let the cut fall between the write of an entry and its flush, while writes are still acknowledged.
 const SLOW_FLUSH: &str = "delay_enter=100000";
-/// No flush completes before the cut, so a node that does not wait for its flushes loses every write since they began to hang.
+/// No flush completes before the cut, so a node that does not wait for its flushes loses every write since they began
+/// to hang.
 const HANGING_FLUSH: &str = "delay_enter=60000000";
 const FLUSH_SYSCALLS: &str = "fdatasync,fsync";
 const DELAY_BEFORE_CUT: Duration = Duration::from_millis(700);

@@ -30,7 +30,7 @@ pub(super) const SCENARIOS: &[Scenario] = &[Scenario {
 
 /// Writes whose responses form the backlog.
 const WRITES: u32 = 15;
-/// Time between two responses of the backlog: one `ReadIndexClient` waits for several of them.
+/// Time between two responses of the backlog: one `ReadIndex` waits for several of them.
 const DRAIN_GAP: Duration = Duration::from_millis(60);
 /// How long a write may take to reach the followers' logs before the round is given up.
 const REPLICATION_LIMIT: Duration = Duration::from_secs(3);
@@ -40,11 +40,12 @@ const READ_INTERVAL: Duration = Duration::from_millis(50);
 const MAX_READS: usize = 100;
 /// Time without a new entry before a round begins.
 const IDLE_PERIOD: Duration = Duration::from_secs(1);
-/// Earliest starts of the drain, counted from the cut. A leader that has lost its quorum sends no heartbeats from 0.8 s to 2.4 s
-/// (openraft's `quorum_loss_probe_interval`), so only the later drain meets heartbeats to which it could be misattributed.
+/// Earliest starts of the drain, counted from the cut. A leader that has lost its quorum sends no heartbeats from 0.8 s
+/// to 2.4 s (openraft's `quorum_loss_probe_interval`), so only the later drain meets heartbeats to which it could be
+/// misattributed.
 const DRAIN_STARTS: [Duration; 2] = [Duration::ZERO, Duration::from_millis(2_500)];
-/// Rounds in which to produce the fault. One fails if the leader changes before the cut, or appends an entry that no follower
-/// accepts any more.
+/// Rounds in which to produce the fault. One fails if the leader changes before the cut, or appends an entry that no
+/// follower accepts any more.
 const MAX_ROUNDS: usize = 5;
 
 async fn slow_drain(ctx: &mut ScenarioRun) -> Result<()> {
@@ -71,8 +72,8 @@ async fn run_until_exercised(ctx: &mut ScenarioRun, drain_start: Duration) -> Re
     Ok(false)
 }
 
-/// Waits until all nodes have applied the same entry and no other has followed. A job whose write spoiled one round repeats it at
-/// the next leader, and would spoil the next round too.
+/// Waits until all nodes have applied the same entry and no other has followed. A job whose write spoiled one round
+/// repeats it at the next leader, and would spoil the next round too.
 async fn wait_until_idle(ctx: &mut ScenarioRun) -> Result<()> {
     let running = ctx.fixture.running_nodes();
     let is_idle = async || {
@@ -149,7 +150,8 @@ async fn run_round(ctx: &mut ScenarioRun, drain_start: Duration) -> Result<bool>
         ctx.run_for(READ_INTERVAL).await;
         let last_log = old_leader.status_number("last_log").await?;
         has_drained = old_leader.status_number("applied").await? >= last_entry;
-        // The last response renews the leader's lease, so waiting jobs may append after it. Only an earlier entry spoils the round.
+        // The last response renews the leader's lease, so waiting jobs may append after it. Only an earlier entry
+        // spoils the round.
         has_appended |= !has_drained && last_log > last_entry;
     }
     let mut history =

@@ -1,5 +1,5 @@
 //! Simulates a new kernel boot ID, which is how a node distinguishes a power failure from a crash
-//! (`docs/internals/adr/0036-a-torn-end-after-a-power-cut.md`).
+//! (`docs/internals/adr/0036-write-ahead-log-replay-after-a-power-cut.md`).
 
 use std::fs;
 use std::path::Path;

@@ -24,8 +24,8 @@ pub(super) fn reset(simulation: &SimulatedCluster, from: usize, to: usize) {
 }
 
 impl FaultInjector {
-    /// Delays or throttles one direction of one connection, so that the other connections between the two hosts overtake
-    /// it: heartbeats overtake appends, for example, or the reverse.
+    /// Delays or throttles one direction of one connection, so that the other connections between the two hosts
+    /// overtake it: heartbeats overtake appends, for example, or the reverse.
     pub(super) fn slow_connection(&mut self, simulation: &mut SimulatedCluster, tick: u64, from: usize, to: usize) {
         let sockets = find_sockets(simulation, from, to);
         if sockets.is_empty() {

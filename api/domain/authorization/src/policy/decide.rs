@@ -88,8 +88,8 @@ impl DecisionClient {
         &self.0.key
     }
 
-    /// Returns the revision at which the client's policies became active, which identifies the matching [`PolicyEngine`].
-    /// Returns `None` if the client has no policies.
+    /// Returns the revision at which the client's policies became active, which identifies the matching
+    /// [`PolicyEngine`]. Returns `None` if the client has no policies.
     pub fn policy_revision(&self, read: &impl Read) -> Result<Option<Revision>, AbortError> {
         if read.level() < ClusterLevel::RELEASE_0_3 {
             return Ok(None);
@@ -157,7 +157,8 @@ impl DecisionClient {
         Ok(Some(SuggestedGrant { role: None, group: Some(name), granted_by, managers }))
     }
 
-    /// Decides whether a user may perform an action. `engine` must match [`policy_revision`](Self::policy_revision) in the same view.
+    /// Decides whether a user may perform an action. `engine` must match [`policy_revision`](Self::policy_revision) in
+    /// the same view.
     pub fn decide(
         &self,
         read: &impl Read,

@@ -13,7 +13,7 @@ use woad_identity::{GroupId, RealmId, UserId, domain};
 use super::engine::MAX_DEPTH;
 use super::files::PolicySetFiles;
 
-/// The type and id of a Cedar entity.
+/// The type and ID of a Cedar entity.
 type EntityName = (String, String);
 
 /// How membership in an entity that an expression refers to can affect a decision.
@@ -88,7 +88,7 @@ impl MembershipPolicies {
         for group in result.groups.iter().copied() {
             names.extend(domain::group::full_name(view, realm, group)?.map(|name| (("Group".to_owned(), name), group)));
             for assignment in domain::app_role::list_assignments(view, realm, RoleHolder::Group(group))? {
-                let included = catalogues.expand(&assignment.key.2, assignment.row.born, &|_| true)?;
+                let included = catalogues.expand(&assignment.key.2, assignment.row.created_revision, &|_| true)?;
                 roles.extend(included.into_iter().map(|role| (role, group)));
             }
         }

@@ -183,8 +183,8 @@ impl PolicySetFiles {
 }
 
 impl PolicyChange {
-    /// Applies the change to the versions that [`PolicySetFiles::read_for_change`] has read, and validates the result. This is slow: do
-    /// not call it on a thread that serves requests.
+    /// Applies the change to the versions that [`PolicySetFiles::read_for_change`] has read, and validates the result.
+    /// This is slow: do not call it on a thread that serves requests.
     pub fn validate(
         &self,
         [before, mut after]: [PolicySetFiles; 2],
@@ -271,7 +271,7 @@ pub fn save(
     policy_set::guard_against_group_changes(tx, realm)?;
     let bindings = after.bind(tx.unguarded(), realm)?;
     let (version, mut files) = (old + 1, after.written.clone());
-    // None of these can fail with `Taken`: the tables have no unique index.
+    // None of these can fail with `DuplicateKeyError`: the tables have no unique index.
     for (name, text) in after.files.iter().filter(|(name, _)| !after.written.contains_key(*name)) {
         let _ = tx.put::<PolicyFiles>(
             (realm.clone(), client.clone(), name.clone(), version),

@@ -30,7 +30,9 @@ pub(super) fn start_assignments(
         let (_, holder, role) = assignment.key;
         let is_selected = only.as_ref().is_none_or(|only| *only == role)
             && application.as_ref().is_none_or(|id| id.as_str() == role.application());
-        if !is_selected || CatalogueCache::new(view, &realm.key).find_live_role(&role, assignment.row.born)?.is_none() {
+        if !is_selected
+            || CatalogueCache::new(view, &realm.key).find_live_role(&role, assignment.row.created_revision)?.is_none()
+        {
             return Ok(Vec::new());
         }
         let row = |name: String| {

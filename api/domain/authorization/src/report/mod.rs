@@ -1,7 +1,7 @@
 //! Reports on who has access to what and why, on the effect of a change, on usage and on security weaknesses.
 //!
-//! Each report is a [`ReportTable`] that is filled in short steps, each in its own view, so that a report over 10⁵ users does
-//! not delay token requests. A table states whether it is complete.
+//! Each report is a [`ReportTable`] that is filled in short steps, each in its own view, so that a report over 10⁵
+//! users does not delay token requests. A table states whether it is complete.
 
 mod access;
 mod access_filter;

@@ -117,8 +117,8 @@ pub struct AccessReviewView {
     pub application: Option<String>,
     /// The full name of the group whose members are reviewed.
     pub group: Option<String>,
-    /// `collecting`, `open`, `held`, `closing` (its end has passed, and unanswered items are being revoked), `closed` or
-    /// `cancelled`.
+    /// `collecting`, `open`, `held`, `closing` (its end has passed, and unanswered items are being revoked), `closed`
+    /// or `cancelled`.
     pub state: &'static str,
     /// The time until which the review accepts answers, in milliseconds since 1970.
     pub ends_ms: u64,

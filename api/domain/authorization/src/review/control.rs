@@ -26,7 +26,7 @@ fn update_review(
         return AuthorizationError::ReviewClosed.into_result();
     }
     let changes = edit(&mut review.row)?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<AccessReviews>(review.key, review.row)?;
     Ok(domain::record_event(tx, &write_access, event, &review_id.to_string(), changes)?)
 }

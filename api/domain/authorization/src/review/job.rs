@@ -87,7 +87,7 @@ fn read_accesses(
         Vec::new(),
     );
     for assignment in page.iter().filter(|assignment| assignment.key.2.application() == review.row.application) {
-        if catalogues.find_live_role(&assignment.key.2, assignment.row.born)?.is_some() {
+        if catalogues.find_live_role(&assignment.key.2, assignment.row.created_revision)?.is_some() {
             found.push((assignment.key.1, assignment.key.2.to_string()));
         }
     }
@@ -100,7 +100,7 @@ fn collect_items(
     after: Option<&ItemCursor>,
 ) -> Result<Option<ItemCursor>, AbortError> {
     let (found, next) = read_accesses(EvaluatedTx::new(tx).before(), &review, after)?;
-    // Neither can fail with `Taken`: the tables have no unique index.
+    // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
     for (holder, role) in found {
         let item = ReviewItem { kept_until_ms: review.row.kept_until_ms, ..ReviewItem::default() };
         let _ = tx.put::<ReviewItems>((review.key.0.clone(), review.key.1, holder, role), item)?;
@@ -129,7 +129,7 @@ fn item_cursor(item: &StoredRecord<ReviewItems>) -> ItemCursor {
 fn retain_items(tx: &mut Tx<'_>, page: &[StoredRecord<ReviewItems>], kept_until_ms: u64) -> Result<(), AbortError> {
     for item in page.iter().filter(|item| item.row.kept_until_ms < kept_until_ms) {
         if let Some(StoredRecord { key, row, .. }) = tx.get::<ReviewItems>(&item.key)? {
-            // Cannot fail with `Taken`: the table has no unique index.
+            // Cannot fail with `DuplicateKeyError`: the table has no unique index.
             let _ = tx.put::<ReviewItems>(key, ReviewItem { kept_until_ms, ..row })?;
         }
     }
@@ -154,7 +154,7 @@ fn renew_retention(
     if let Some(last) = page.last().filter(|_| page.len() == RECORDS_PER_STEP) {
         return Ok(Some(ReviewPhase::Retain(item_cursor(last))));
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<AccessReviews>(review.key, AccessReview { kept_until_ms, ..review.row })?;
     Ok(None)
 }
@@ -198,14 +198,8 @@ fn count_members(
     }
     let changes =
         json!({ "unanswered": held, "users": held_users, "items": unanswered.items.total, "restored": row.restored });
-    domain::record_event(
-        tx,
-        &domain::access_from_verified_secret(&key.0, caller),
-        "review.hold",
-        &key.1.to_string(),
-        changes,
-    )?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    domain::record_event(tx, &domain::unchecked_access(&key.0, caller), "review.hold", &key.1.to_string(), changes)?;
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<AccessReviews>(
         key,
         AccessReview { held, held_users, kept_until_ms: row.ends_ms + RETENTION_MS, ..row },
@@ -243,11 +237,11 @@ fn close(
     }
     let ((realm, review_id), closed_ms) = (review.key.clone(), tx.now().0);
     let kept_until_ms = review.row.ends_ms + RETENTION_MS;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<AccessReviews>(review.key, AccessReview { closed_ms, kept_until_ms, ..review.row })?;
     domain::record_event(
         tx,
-        &domain::access_from_verified_secret(&realm, caller),
+        &domain::unchecked_access(&realm, caller),
         "review.close",
         &review_id.to_string(),
         Value::Null,
@@ -255,8 +249,8 @@ fn close(
     Ok(None)
 }
 
-/// Runs the next step for a review that [`due`] returned. Returns the progress to continue from, or `None` if there is
-/// nothing left to do.
+/// Runs the next step for a review that [`find_due`] returned. Returns the progress to continue from, or `None` if
+/// there is nothing left to do.
 pub fn run_step(
     tx: &mut Tx<'_>,
     key: &(RealmId, u64),

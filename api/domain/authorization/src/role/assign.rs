@@ -79,7 +79,7 @@ fn validate_assignment(
 fn store_assignment(
     tx: &mut Tx<'_>,
     key: AssignmentKey,
-    (born, validity): (u64, MembershipPeriod),
+    (created_revision, validity): (u64, MembershipPeriod),
     proposer: Option<UserId>,
     write_access: &WriteAccess<'_>,
 ) -> AuthorizationResult<()> {
@@ -95,8 +95,8 @@ fn store_assignment(
     domain::record_event(tx, write_access, event_name, &key.1.to_string(), changes)?;
     tx.delete::<RoleProposals>(&key)?;
     let since_ms = tx.now().0;
-    // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<RoleAssignments>(key, RoleAssignment { born, since_ms, starts_ms, ends_ms })?;
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
+    let _ = tx.put::<RoleAssignments>(key, RoleAssignment { created_revision, since_ms, starts_ms, ends_ms })?;
     Ok(())
 }
 
@@ -114,10 +114,11 @@ pub fn grant(
         .find_role(role)?
         .cloned()
         .ok_or_else(|| AuthorizationError::RoleNotFound(role.to_string()))?;
-    let (key, born) = ((realm.clone(), holder, role.clone()), definition.created_revision);
+    let (key, created_revision) = ((realm.clone(), holder, role.clone()), definition.created_revision);
     validate_assignment(tx, &key, validity)?;
-    let is_same =
-        |old: &RoleAssignment| (old.born, old.starts_ms, old.ends_ms) == (born, validity.starts_ms, validity.ends_ms);
+    let is_same = |old: &RoleAssignment| {
+        (old.created_revision, old.starts_ms, old.ends_ms) == (created_revision, validity.starts_ms, validity.ends_ms)
+    };
     if tx.get::<RoleAssignments>(&key)?.is_some_and(|old| is_same(&old.row)) {
         return Ok(GrantOutcome::Given);
     }
@@ -129,17 +130,17 @@ pub fn grant(
         {
             return AuthorizationError::ExtendsOwnRole.into_result();
         }
-        store_assignment(tx, key, (born, validity), None, &write_access)?;
+        store_assignment(tx, key, (created_revision, validity), None, &write_access)?;
         return Ok(GrantOutcome::Given);
     }
     // Only a user can propose, because a client could belong to the approver.
     let by = caller.user_id().ok_or(AuthorizationError::SecondAdministratorRequired)?.0.to_vec();
     let expires_ms = tx.now().plus_ms(PROPOSAL_LIFETIME_MS).0;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RoleProposals>(
         key,
         RoleProposal {
-            role_revision: born,
+            role_revision: created_revision,
             starts_ms: validity.starts_ms,
             ends_ms: validity.ends_ms,
             proposed_by: by,

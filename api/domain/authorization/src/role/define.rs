@@ -56,15 +56,23 @@ fn parse_included_role(role: &RoleName, text: &str) -> Result<RoleName, Authoriz
 }
 
 /// Checks that a role can be obtained only through an assignment to a user, or through a role that needs approval.
-fn require_individual_assignment(tx: &Tx<'_>, realm: &RealmId, role: &RoleName, born: u64) -> AuthorizationResult<()> {
+fn require_individual_assignment(
+    tx: &Tx<'_>,
+    realm: &RealmId,
+    role: &RoleName,
+    created_revision: u64,
+) -> AuthorizationResult<()> {
     let group_assignments = tx.all::<AssignmentsOfGroups>(&AssignmentsOfGroups::prefix(realm))?;
-    if group_assignments.iter().any(|assignment| assignment.key.2 == *role && assignment.row.born == born) {
+    if group_assignments
+        .iter()
+        .any(|assignment| assignment.key.2 == *role && assignment.row.created_revision == created_revision)
+    {
         return AuthorizationError::ApprovalBypassedByGroup.into_result();
     }
     let (mut catalogues, name) = (CatalogueCache::new(tx, realm), role.to_string());
     for application in [role.application(), ""] {
         let bypasses_approval =
-            |other: &RoleDefinition| !other.needs_approval && other.includes.get(&name) == Some(&born);
+            |other: &RoleDefinition| !other.needs_approval && other.includes.get(&name) == Some(&created_revision);
         if let Some((other, _)) = catalogues.get(application)?.roles.iter().find(|(_, other)| bypasses_approval(other))
         {
             return AuthorizationError::ApprovalBypassedByRole(
@@ -95,7 +103,7 @@ fn store_catalogue(
     if catalogue.roles.is_empty() {
         tx.delete::<RoleCatalogues>(&key)?;
     } else {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<RoleCatalogues>(key, catalogue)?;
     }
     Ok(())
@@ -155,9 +163,9 @@ pub fn define(
         }
         _ => {}
     }
-    let born = old.as_ref().map_or(tx.revision().0, |old| old.created_revision);
+    let created_revision = old.as_ref().map_or(tx.revision().0, |old| old.created_revision);
     let new = RoleDefinition {
-        created_revision: born,
+        created_revision,
         description: fields.description.clone(),
         includes,
         needs_approval: fields.needs_approval,

@@ -27,7 +27,7 @@ pub fn find_with_groups(
     let mut groups = Vec::new();
     for assignment in read.all::<AssignmentsOfGroups>(&AssignmentsOfGroups::prefix(realm))? {
         if assignment.key.2 == *role
-            && (assignment.row.born, assignment.row.starts_ms, assignment.row.ends_ms)
+            && (assignment.row.created_revision, assignment.row.starts_ms, assignment.row.ends_ms)
                 == (definition.created_revision, 0, 0)
         {
             groups.extend(find::holder_name(read, realm, assignment.key.1)?.map(|name| (name, assignment.key.1)));
@@ -35,8 +35,8 @@ pub fn find_with_groups(
     }
     groups.sort();
     let mut includes = Vec::new();
-    for (other, born) in definition.includes {
-        if catalogues.find_live_role(&super::parse_name(&other)?, born)?.is_some() {
+    for (other, created_revision) in definition.includes {
+        if catalogues.find_live_role(&super::parse_name(&other)?, created_revision)?.is_some() {
             includes.push(other);
         }
     }

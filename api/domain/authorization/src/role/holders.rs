@@ -21,11 +21,13 @@ pub fn list_direct_holders(
     caller: &Caller,
 ) -> AuthorizationResult<(usize, Vec<String>)> {
     find::authorize(view, realm, caller, Permission::Administer)?;
-    let born = CatalogueCache::new(view, realm).find_role(role)?.map(|role| role.created_revision);
+    let created_revision = CatalogueCache::new(view, realm).find_role(role)?.map(|role| role.created_revision);
     let (mut count, mut names, mut after) = (0, Vec::new(), None);
     loop {
         let mut page = view.scan::<RoleAssignments>(realm, after.as_ref(), PAGE_SIZE)?;
-        let of_role = page.iter().filter(|assignment| assignment.key.2 == *role && Some(assignment.row.born) == born);
+        let of_role = page.iter().filter(|assignment| {
+            assignment.key.2 == *role && Some(assignment.row.created_revision) == created_revision
+        });
         for holder in of_role.map(|assignment| assignment.key.1).filter(|holder| matches!(holder, RoleHolder::User(_)))
         {
             count += 1;

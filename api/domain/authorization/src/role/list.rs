@@ -44,8 +44,8 @@ pub fn list(
     for catalogue in all {
         for (name, definition) in catalogue.row.roles {
             let mut includes = Vec::new();
-            for (other, born) in definition.includes {
-                if catalogues.find_live_role(&super::parse_name(&other)?, born)?.is_some() {
+            for (other, created_revision) in definition.includes {
+                if catalogues.find_live_role(&super::parse_name(&other)?, created_revision)?.is_some() {
                     includes.push(other);
                 }
             }
@@ -69,14 +69,15 @@ pub fn is_assigned(
     caller: &Caller,
 ) -> AuthorizationResult<bool> {
     find::authorize(read, realm, caller, Permission::ReadRealm)?;
-    let Some(born) = CatalogueCache::new(read, realm).find_role(role)?.map(|definition| definition.created_revision)
+    let Some(created_revision) =
+        CatalogueCache::new(read, realm).find_role(role)?.map(|definition| definition.created_revision)
     else {
         return Ok(false);
     };
     let Some(holder) = holder else { return Ok(true) };
     Ok(read
         .get::<RoleAssignments>(&(realm.clone(), holder, role.clone()))?
-        .is_some_and(|assignment| assignment.row.born == born))
+        .is_some_and(|assignment| assignment.row.created_revision == created_revision))
 }
 
 /// A role assignment that awaits approval by a second administrator. Times are in milliseconds since 1970.

@@ -100,8 +100,8 @@ fn find_due_notice(
 /// Notifies the users in a batch and returns how many were notified. `random` is used for the emails' IDs.
 ///
 /// # Errors
-/// Inner: the outbox is full. Progress is saved for the users already notified, and the others follow once there is
-/// room.
+/// Inner error: the outbox is full. Progress is saved for the users already notified, and the others follow once there
+/// is room.
 pub fn send_reminders(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -149,7 +149,7 @@ fn save_partial_progress(
 }
 
 fn save_progress(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, row: ReminderProgress) -> Result<(), AbortError> {
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<AupReminders>(realm.key.clone(), row)?;
     Ok(())
 }

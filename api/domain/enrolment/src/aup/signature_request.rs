@@ -9,11 +9,11 @@ use woad_identity::{Caller, TxResult, UserId};
 
 use super::{AupNotice, send_notice};
 
-/// Requires a user to [sign again](aup::require_new_signature) and notifies them by email. If no email can be queued, they find
-/// out at their next sign-in. `random` is used for the email's ID.
+/// Requires a user to [sign again](aup::require_new_signature) and notifies them by email. If no email can be queued,
+/// they find out at their next sign-in. `random` is used for the email's ID.
 ///
 /// # Errors
-/// Inner: see [`SignAupError`]; nothing is written in that case.
+/// Inner error: see [`SignAupError`]; nothing is written in that case.
 pub fn request_signature(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

@@ -1,6 +1,6 @@
 //! The kinds of email.
 //!
-//! To add one, add an entry to the list below and a template, `letters/LANGUAGE/NAME.txt`, for each language. A
+//! To add one, add an entry to the list below and a template, `email-templates/LANGUAGE/NAME.txt`, for each language. A
 //! template's first line is `Subject: …`, followed by an empty line and the body, written as a
 //! [template](super::template).
 
@@ -56,10 +56,10 @@ macro_rules! email_kinds {
             pub(super) const fn built_in_templates(self) -> [(&'static str, &'static str); 4] {
                 match self {
                     $(Self::$kind => [
-                        ("en", include_str!(concat!("../../letters/en/", $name, ".txt"))),
-                        ("de", include_str!(concat!("../../letters/de/", $name, ".txt"))),
-                        ("fr", include_str!(concat!("../../letters/fr/", $name, ".txt"))),
-                        ("it", include_str!(concat!("../../letters/it/", $name, ".txt"))),
+                        ("en", include_str!(concat!("../../email-templates/en/", $name, ".txt"))),
+                        ("de", include_str!(concat!("../../email-templates/de/", $name, ".txt"))),
+                        ("fr", include_str!(concat!("../../email-templates/fr/", $name, ".txt"))),
+                        ("it", include_str!(concat!("../../email-templates/it/", $name, ".txt"))),
                     ],)+
                 }
             }

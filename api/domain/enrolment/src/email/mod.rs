@@ -1,8 +1,8 @@
 //! Emails to users: their templates, the choice of language, and a realm's custom templates.
 //!
-//! [`send`] writes an email to the [outbox](woad_identity::outbox) in the transaction that causes it. Each kind of
-//! email is a
-//! [`EmailKind`]: a line in `kind.rs`, and a text for each language in `letters/`. A realm can [replace](overrides) each text.
+//! [`send()`] writes an email to the [outbox](woad_identity::outbox) in the transaction that causes it. Each kind of
+//! email is an [`EmailKind`]: a line in `kind.rs`, and a text for each language in `email-templates/`. A realm can
+//! [replace](overrides) each text.
 
 mod kind;
 mod link_randomness;

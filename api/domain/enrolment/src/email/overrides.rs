@@ -105,7 +105,8 @@ fn from_override(kind: EmailKind, template: &StoredRecord<EmailTemplates>) -> Re
 /// Loads one email template.
 ///
 /// # Errors
-/// Inner: there is no template in this language. Outer: when storage fails, or the caller may not see the realm.
+/// Inner error: there is no template in this language. Outer error: when storage fails, or the caller may not see the
+/// realm.
 pub fn load(
     read: &impl Read,
     realm: &RealmId,
@@ -125,8 +126,8 @@ pub fn load(
 /// realm's current template.
 ///
 /// # Errors
-/// Inner: there is no template in this language, or it does not render. Outer: when storage fails, or the caller may
-/// not see the realm.
+/// Inner error: there is no template in this language, or it does not render. Outer error: when storage fails, or the
+/// caller may not see the realm.
 pub fn preview(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
@@ -156,7 +157,7 @@ pub(super) fn render_with_examples(
 /// Overrides a template, or adds one in another language.
 ///
 /// # Errors
-/// Inner: the template does not render; nothing is written in that case.
+/// Inner error: the template does not render; nothing is written in that case.
 pub fn set(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -171,7 +172,7 @@ pub fn set(
     }
     let EmailTemplateKey { kind, language } = key;
     let row = EmailTemplate { source, changed_ms: tx.now().0 };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<EmailTemplates>((realm.key.clone(), kind.name().to_owned(), language.clone()), row)?;
     domain::record_event(tx, &write_access, "letter.set", kind.name(), json!({ "language": language }))?;
     Ok(TxDecision::Commit(Ok(())))
@@ -180,7 +181,7 @@ pub fn set(
 /// Reverts to the built-in template. If there is none in this language, recipients get another language.
 ///
 /// # Errors
-/// Inner: the realm has no custom template for this kind and language.
+/// Inner error: the realm has no custom template for this kind and language.
 pub fn reset(
     tx: &mut Tx<'_>,
     realm: &RealmId,

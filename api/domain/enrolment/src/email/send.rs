@@ -64,8 +64,8 @@ pub struct EmailRequest<'a> {
 /// Queues an email, which is sent soon after the commit. `random` is used for its ID.
 ///
 /// # Errors
-/// Inner: the email cannot be sent, and nothing is written. Actions of members and administrators continue without the
-/// email; anonymous callers are asked to try again later. Outer: when storage fails.
+/// Inner error: the email cannot be sent, and nothing is written. Actions of members and administrators continue
+/// without the email; anonymous callers are asked to try again later. Outer error: when storage fails.
 pub fn send(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

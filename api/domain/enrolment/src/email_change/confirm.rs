@@ -58,7 +58,7 @@ fn replace_primary(user: &User, address: &str) -> Vec<Email> {
 /// Sets the caller's email address to the one in their link, and notifies the previous address.
 ///
 /// # Errors
-/// Inner: see [`ConfirmEmailChangeError`]; nothing is written in that case.
+/// Inner error: see [`ConfirmEmailChangeError`]; nothing is written in that case.
 pub fn confirm(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

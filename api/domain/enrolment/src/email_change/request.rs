@@ -49,7 +49,7 @@ impl ClassifiedError for RequestEmailChangeError {
 /// whether another user has the address.
 ///
 /// # Errors
-/// Inner: see [`RequestEmailChangeError`]; nothing is written in that case.
+/// Inner error: see [`RequestEmailChangeError`]; nothing is written in that case.
 pub fn request_change(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

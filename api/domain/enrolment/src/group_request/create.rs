@@ -59,7 +59,7 @@ impl ClassifiedError for CreateGroupRequestError {
 /// Creates a request for the caller to join a group. The `digests` job notifies the approvers.
 ///
 /// # Errors
-/// Inner: see [`CreateGroupRequestError`]; nothing is written in that case.
+/// Inner error: see [`CreateGroupRequestError`]; nothing is written in that case.
 pub fn create_request(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -78,7 +78,7 @@ pub fn create_request(
 /// Imports a request that is pending at another server.
 ///
 /// # Errors
-/// Inner: see [`CreateGroupRequestError`]; nothing is written in that case.
+/// Inner error: see [`CreateGroupRequestError`]; nothing is written in that case.
 pub fn import_request(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -131,7 +131,7 @@ fn store(
         ..GroupRequest::default()
     };
     let key = (realm.key.clone(), id);
-    // Cannot fail with `AlreadyExists`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<GroupRequests>(key.clone(), row)?;
     let changes = json!({ "user": user_id.to_string(), "request": id.to_string() });
     domain::record_event(tx, write_access, "group_request.create", &group.to_string(), changes)?;

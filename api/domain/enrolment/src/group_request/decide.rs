@@ -89,7 +89,7 @@ impl ClassifiedError for DecideGroupRequestError {
 /// no email can be queued, the decision still stands.
 ///
 /// # Errors
-/// Inner: see [`DecideGroupRequestError`]; nothing is written in that case.
+/// Inner error: see [`DecideGroupRequestError`]; nothing is written in that case.
 pub fn decide(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -143,7 +143,7 @@ pub fn decide(
     };
     notify_requester(tx, realm, (user, group), (&row.reason, ends_ms), random)?;
     let key = (realm.key.clone(), id);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<GroupRequests>(key.clone(), row)?;
     let changes = json!({ "user": user.to_string(), "request": id.to_string() });
     domain::record_event(tx, &write_access, event, &group.to_string(), changes)?;

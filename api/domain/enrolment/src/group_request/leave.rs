@@ -22,7 +22,7 @@ pub enum LeaveGroupError {
 /// `free_of_cedar_denials`, see [`access::first_mandatory_group`].
 ///
 /// # Errors
-/// Inner: see [`LeaveGroupError`]; nothing is written in that case.
+/// Inner error: see [`LeaveGroupError`]; nothing is written in that case.
 pub fn leave(
     tx: &mut Tx<'_>,
     realm: &RealmId,

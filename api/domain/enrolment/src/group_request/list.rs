@@ -185,7 +185,7 @@ pub fn find_request(
 /// read all requests. The result is sorted by user name, group and age, as in INDIGO IAM.
 ///
 /// # Errors
-/// When storage fails, or the caller's credentials are no longer valid. Inner: [`TooManyGroupRequestsError`].
+/// When storage fails, or the caller's credentials are no longer valid. Inner error: [`TooManyGroupRequestsError`].
 pub fn list(
     view: &View<'_>,
     realm: &RealmId,

@@ -32,8 +32,8 @@ const fn to_millis(duration: Duration) -> u64 {
     duration.as_secs() * 1000
 }
 
-/// Returns a realm's requests for the next [batch](send_reminders): those that are due for a reminder, and those that are
-/// obsolete because the user has joined the group by other means or the group has been deleted.
+/// Returns a realm's requests for the next [batch](send_reminders): those that are due for a reminder, and those that
+/// are obsolete because the user has joined the group by other means or the group has been deleted.
 ///
 /// # Errors
 /// When storage fails.
@@ -109,7 +109,7 @@ pub fn send_reminders(
                 GroupRequest { reminded_ms: now, ..found.row }
             }
         };
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<GroupRequests>(found.key, row)?;
     }
     for (position, (recipient, lines)) in by_recipient.into_values().take(BATCH_SIZE).enumerate() {

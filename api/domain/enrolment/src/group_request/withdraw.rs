@@ -14,7 +14,7 @@ use super::{GroupRequestNotFoundError, reject};
 /// No notification is sent.
 ///
 /// # Errors
-/// Inner: [`GroupRequestNotFoundError`].
+/// Inner error: [`GroupRequestNotFoundError`].
 pub fn withdraw(
     tx: &mut Tx<'_>,
     realm: &RealmId,

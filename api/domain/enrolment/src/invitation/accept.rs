@@ -46,7 +46,7 @@ pub fn has_email(user: &User, address: &str) -> bool {
 /// Accepts an invitation as the signed-in member. Their profile is not changed.
 ///
 /// # Errors
-/// Inner: [`InvitationNotFoundError`].
+/// Inner error: [`InvitationNotFoundError`].
 pub fn accept(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -81,7 +81,7 @@ pub fn accept(
         ends_ms: approval_deadline(now).0,
         ..found.row.clone()
     };
-    // Cannot fail with `Taken`: the invitation keeps its token.
+    // Cannot fail with `DuplicateKeyError`: the invitation keeps its token.
     let _ = tx.put::<Invitations>(found.key.clone(), row)?;
     request_approval(tx, realm, &found, id, random)?;
     domain::record_event(tx, &write_access, "invitation.claim", &invitation_id, changes)?;

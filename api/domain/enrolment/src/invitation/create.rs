@@ -70,7 +70,7 @@ const fn reject<T>(error: InviteError) -> TxResult<T, InviteError> {
 /// that invitation is returned.
 ///
 /// # Errors
-/// Inner: see [`InviteError`]; nothing is written in that case.
+/// Inner error: see [`InviteError`]; nothing is written in that case.
 pub fn create(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -116,7 +116,7 @@ pub fn create(
 /// Resends an invitation with a new link that has its full lifetime. The earlier link is revoked.
 ///
 /// # Errors
-/// Inner: see [`InviteError`]; nothing is written in that case.
+/// Inner error: see [`InviteError`]; nothing is written in that case.
 pub fn resend(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

@@ -15,7 +15,7 @@ use super::{InvitationNotFoundError, not_found};
 /// Revokes an invitation. Its link stops working, and a member who has claimed it gets nothing.
 ///
 /// # Errors
-/// Inner: [`InvitationNotFoundError`].
+/// Inner error: [`InvitationNotFoundError`].
 pub fn revoke(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -32,7 +32,7 @@ pub fn revoke(
 /// Approves a claim: the member with a different address joins the invitation's groups.
 ///
 /// # Errors
-/// Inner: [`InvitationNotFoundError`], also if the invitation has no claimant.
+/// Inner error: [`InvitationNotFoundError`], also if the invitation has no claimant.
 pub fn approve_claim(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -60,7 +60,7 @@ pub fn approve_claim(
 /// Rejects a claim. The invitee can still use the link until it expires.
 ///
 /// # Errors
-/// Inner: [`InvitationNotFoundError`], also if the invitation has no claimant.
+/// Inner error: [`InvitationNotFoundError`], also if the invitation has no claimant.
 pub fn reject_claim(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -69,7 +69,7 @@ pub fn reject_claim(
 ) -> TxResult<(), InvitationNotFoundError> {
     let Some((found, claimant, write_access)) = find_claimed(tx, realm, id, caller)? else { return not_found() };
     let row = Invitation { claimant: Vec::new(), claimed_ms: 0, ends_ms: found.row.link_ends_ms, ..found.row };
-    // Cannot fail with `Taken`: the invitation keeps its token.
+    // Cannot fail with `DuplicateKeyError`: the invitation keeps its token.
     let _ = tx.put::<Invitations>(found.key, row)?;
     domain::record_event(
         tx,

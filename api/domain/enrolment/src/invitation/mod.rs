@@ -1,8 +1,8 @@
 //! Invitations: a user who may approve registrations invites the owner of an email address to join, optionally with a
 //! set of groups.
 //!
-//! The emailed link is meant for that address. Its holder can [`accept`] as an existing member, or [`register`] for an
-//! account. With the invited address they are admitted immediately. With another address, the inviter sees both
+//! The emailed link is meant for that address. Its holder can [`accept()`] as an existing member, or [`register()`] for
+//! an account. With the invited address they are admitted immediately. With another address, the inviter sees both
 //! addresses and decides. Opening the link changes nothing.
 
 mod accept;

@@ -46,14 +46,14 @@ pub(super) fn send_invitation(
     };
     let row = Invitation {
         token: randomness.token.hash().as_bytes().to_vec(),
-        born_revision: tx.revision().0,
+        created_revision: tx.revision().0,
         message: message.0.to_vec(),
         link_ends_ms: expires_at.0,
         ends_ms: row.ends_ms.max(expires_at.0),
         ..row
     };
     let key = (realm.key.clone(), id);
-    // Cannot fail with `Taken`: no other invitation has this token.
+    // Cannot fail with `DuplicateKeyError`: no other invitation has this token.
     let _ = tx.put::<Invitations>(key.clone(), row)?;
     Ok(Ok(tx.get::<Invitations>(&key)?.ok_or_else(|| AbortError::corrupt("invitation"))?))
 }

@@ -67,7 +67,7 @@ impl ClassifiedError for InviteeRegistrationError {
 /// verified it and the account is created immediately. `user_id` is the ID for the new account.
 ///
 /// # Errors
-/// Inner: see [`InviteeRegistrationError`]; nothing is written in that case.
+/// Inner error: see [`InviteeRegistrationError`]; nothing is written in that case.
 pub fn register(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -92,7 +92,7 @@ pub fn register(
     if let TxDecision::Commit(Ok(_)) = &applied {
         // Keep the invitation, so that the approver can see which address was invited.
         let row = Invitation { ends_ms: approval_deadline(tx.now()).0, ..found.row };
-        // Cannot fail with `Taken`: the invitation keeps its token.
+        // Cannot fail with `DuplicateKeyError`: the invitation keeps its token.
         let _ = tx.put::<Invitations>(found.key, row)?;
     }
     Ok(applied.map(|result| {

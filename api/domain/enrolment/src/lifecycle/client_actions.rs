@@ -37,8 +37,8 @@ fn list_recipients(
     Ok(recipients)
 }
 
-/// Applies an action if it is still due. Inner: see [`LifecycleActionError`]. After an inner error or a result of `false`, the
-/// transaction must not be committed.
+/// Applies an action if it is still due. Inner error: see [`LifecycleActionError`]. After an inner error or a result of
+/// `false`, the transaction must not be committed.
 pub(super) fn apply(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -98,7 +98,7 @@ pub(super) fn apply(
         return Ok(Ok(false));
     }
     let expiry = ExpiryState::new(stage, cause, now).with_notice(until_ms, message);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExpiryStates>((realm.key.clone(), subject), expiry)?;
     let changes = json!({ "kind": "client", "stage": stage.name(), "cause": cause.name(), "until_ms": until_ms });
     domain::record_event(tx, &write_access, "ending.stage", id.as_str(), changes)?;

@@ -57,7 +57,7 @@ pub fn approve(
             continue;
         }
         row.approved = true;
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<ExpiryStates>((realm.clone(), subject.clone()), row)?;
         approved += 1;
     }
@@ -73,7 +73,7 @@ pub fn approve(
 /// suspended is resumed.
 ///
 /// # Errors
-/// Inner: see [`ExemptError`]; nothing is written in that case.
+/// Inner error: see [`ExemptError`]; nothing is written in that case.
 pub fn exempt(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

@@ -12,8 +12,8 @@
 //! Without a grace period the end time takes effect by itself, and only the announcement and the removal remain.
 //!
 //! A job on the leader scans all users ([`scan_users`]) and clients ([`scan_clients`]) of a realm, page by page, and
-//! [applies](apply_action) the actions that are due. Before it suspends or removes many at once, it [asks](approval_request) the
-//! administrators ([`ExpiryTally`]), who can [`approve`] or [`exempt`] them.
+//! [applies](apply_action) the actions that are due. Before it suspends or removes many at once, it
+//! [asks](request_approval) the administrators ([`ExpiryTally`]), who can [`approve`] or [`exempt`] them.
 
 mod approval_request;
 mod client_actions;
@@ -150,7 +150,7 @@ impl<Id> LifecycleScanPage<Id> {
 /// Applies an action if it is still due, and returns whether it was. `random` is used for the IDs of its emails.
 ///
 /// # Errors
-/// Inner: see [`LifecycleActionError`]; nothing is written in that case.
+/// Inner error: see [`LifecycleActionError`]; nothing is written in that case.
 pub fn apply_action(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

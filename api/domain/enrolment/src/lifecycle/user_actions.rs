@@ -76,8 +76,8 @@ fn plan_stage(
     })
 }
 
-/// Applies an action if it is still due. Inner: see [`LifecycleActionError`]. After an inner error or a result of `false`, the
-/// transaction must not be committed.
+/// Applies an action if it is still due. Inner error: see [`LifecycleActionError`]. After an inner error or a result of
+/// `false`, the transaction must not be committed.
 pub(super) fn apply(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -133,7 +133,7 @@ pub(super) fn apply(
     }
     let expiry = ExpiryState::new(next_stage.stage, next_stage.cause, now).with_notice(next_stage.until_ms, message);
     update_stage_labels(tx, realm, &account, Some(&expiry), caller)?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExpiryStates>((realm.key.clone(), LifecycleSubject::User(id)), expiry)?;
     let changes = json!({
         "kind": "account", "stage": next_stage.stage.name(), "cause": next_stage.cause.name(), "until_ms": next_stage.until_ms,

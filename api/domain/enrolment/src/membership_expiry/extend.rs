@@ -92,7 +92,7 @@ pub fn list_expiring(
 /// had the same expiry time are extended with it.
 ///
 /// # Errors
-/// Inner: see [`ExtendMembershipError`]; nothing is written in that case.
+/// Inner error: see [`ExtendMembershipError`]; nothing is written in that case.
 pub fn extend(
     tx: &mut Tx<'_>,
     realm: &RealmId,

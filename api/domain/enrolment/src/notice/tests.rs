@@ -158,7 +158,7 @@ fn users_are_notified_of_changes_to_their_second_factors() {
             let (realm, caller) = (vo(), operator());
             woad_identity::domain::record_event(
                 tx,
-                &woad_identity::domain::access_from_verified_secret(&realm, &caller),
+                &woad_identity::domain::unchecked_access(&realm, &caller),
                 event_name,
                 &ANNA.to_string(),
                 serde_json::Value::Null,

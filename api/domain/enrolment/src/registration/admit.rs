@@ -40,11 +40,11 @@ impl ClassifiedError for AdmitError {
 }
 
 /// Creates an account immediately, in the invitation's groups. The caller has checked that the invitation is for this
-/// address and that the submitter of the form holds its secret. No email is sent: the secret in `randomness` leads to the
-/// page for the first password, at `/link/…`.
+/// address and that the submitter of the form holds its secret. No email is sent: the secret in `randomness` leads to
+/// the page for the first password, at `/link/…`.
 ///
 /// # Errors
-/// Inner: see [`AdmitError`]; nothing is written in that case.
+/// Inner error: see [`AdmitError`]; nothing is written in that case.
 pub(crate) fn admit(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -63,6 +63,6 @@ pub(crate) fn admit(
         Err(error) => return reject(error.into()),
     };
     create_password_link(tx, realm, &user, randomness, caller)?;
-    let row = mark_approved(tx, &domain::access_from_verified_secret(&realm.key, caller), id, row, &user, None)?;
+    let row = mark_approved(tx, &domain::unchecked_access(&realm.key, caller), id, row, &user, None)?;
     Ok(TxDecision::Commit(Ok(save_request(tx, &realm.key, id, row)?)))
 }

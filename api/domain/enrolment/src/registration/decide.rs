@@ -97,7 +97,7 @@ pub(super) fn find_for_decision<'a>(
 /// and an email with a link to choose a password. If no email can be queued, the decision still stands.
 ///
 /// # Errors
-/// Inner: see [`DecideRegistrationError`]; nothing is written in that case.
+/// Inner error: see [`DecideRegistrationError`]; nothing is written in that case.
 pub fn decide(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

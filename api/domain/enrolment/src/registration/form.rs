@@ -104,8 +104,8 @@ const fn invalid_field(field: &'static str, reason: &'static str) -> SubmitRegis
 }
 
 impl NewRegistration {
-    /// Validates the input and builds the request's record, without the fields that the workflow adds later. `keep_labels`
-    /// says whether its labels are kept.
+    /// Validates the input and builds the request's record, without the fields that the workflow adds later.
+    /// `keep_labels` says whether its labels are kept.
     pub(super) fn build_record(
         &self,
         read: &impl Read,

@@ -16,7 +16,7 @@ use super::{reject, save_request};
 /// submission. No email is sent.
 ///
 /// # Errors
-/// Inner: the request's data is not valid for an account; nothing is written in that case.
+/// Inner error: the request's data is not valid for an account; nothing is written in that case.
 pub fn import_request(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

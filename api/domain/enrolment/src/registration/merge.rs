@@ -65,7 +65,7 @@ impl ClassifiedError for MergeRegistrationError {
 /// decided.
 ///
 /// # Errors
-/// Inner: see [`MergeRegistrationError`]; nothing is written in that case.
+/// Inner error: see [`MergeRegistrationError`]; nothing is written in that case.
 pub fn offer_merge(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -101,7 +101,7 @@ pub fn offer_merge(
 /// groups and is otherwise unchanged. `token` is the secret from the newest email to the applicant.
 ///
 /// # Errors
-/// Inner: see [`MergeRegistrationError`]; nothing is written in that case.
+/// Inner error: see [`MergeRegistrationError`]; nothing is written in that case.
 pub fn merge(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

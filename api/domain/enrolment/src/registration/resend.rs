@@ -62,7 +62,7 @@ impl ClassifiedError for ResendError {
 /// if the first one was wrong.
 ///
 /// # Errors
-/// Inner: see [`ResendError`]; nothing is written in that case.
+/// Inner error: see [`ResendError`]; nothing is written in that case.
 pub fn resend(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

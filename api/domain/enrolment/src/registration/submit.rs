@@ -21,7 +21,7 @@ use crate::email::{LinkRandomness, try_acquire_email_quota};
 /// If the address belongs to a member, the email tells them so and nothing is stored. The response is the same.
 ///
 /// # Errors
-/// Inner: see [`SubmitRegistrationError`]; nothing is written in that case.
+/// Inner error: see [`SubmitRegistrationError`]; nothing is written in that case.
 pub fn submit(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -62,7 +62,7 @@ pub fn submit(
     let changes = json!({ "account": user_id.to_string(), "groups": groups });
     domain::record_event(
         tx,
-        &domain::access_from_verified_secret(&realm.key, caller),
+        &domain::unchecked_access(&realm.key, caller),
         "registration.apply",
         &id.to_string(),
         changes,

@@ -54,7 +54,7 @@ pub fn decide_login(
 /// linked or the source's settings have changed.
 ///
 /// # Errors
-/// Inner: an access blocker that the user cannot resolve themselves; nothing is written in that case.
+/// Inner error: an access blocker that the user cannot resolve themselves; nothing is written in that case.
 pub fn complete_login(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -103,7 +103,7 @@ pub fn record_missing_groups(
     let (actor, changes) = (source.as_caller(caller), json!({ "user": user.key.1.to_string(), "result": result }));
     domain::record_event(
         tx,
-        &domain::access_from_verified_secret(&source.realm, &actor),
+        &domain::unchecked_access(&source.realm, &actor),
         "idm.groups_missing",
         source.id.as_str(),
         changes,

@@ -92,8 +92,8 @@ pub enum CallbackError {
 }
 
 impl UpstreamLoginState {
-    /// Creates the state for a new sign-in. `reauthenticate_at` is the current time in seconds if an existing session at the
-    /// provider is not enough.
+    /// Creates the state for a new sign-in. `reauthenticate_at` is the current time in seconds if an existing session
+    /// at the provider is not enough.
     #[must_use]
     pub fn new(
         source: &SourceConfig,
@@ -185,7 +185,8 @@ impl UpstreamLoginState {
         self.derive("nonce")
     }
 
-    /// Builds the authorization URL to which the browser is redirected. `destination` is the same as for [`new`](Self::new).
+    /// Builds the authorization URL to which the browser is redirected. `destination` is the same as for
+    /// [`new`](Self::new).
     #[must_use]
     pub fn authorization_url(
         &self,

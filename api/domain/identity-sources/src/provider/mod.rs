@@ -1,10 +1,10 @@
 //! Sign-in through an upstream OpenID Connect or OAuth 2 provider, using the authorization code flow with PKCE. Parts
 //! are shared with [SAML](crate::saml_sp).
 //!
-//! The browser is redirected with a [`UpstreamLoginState`] in a cookie; nothing is stored on the server. The response is
-//! accepted only with that cookie, at the same source's callback URL, and with an ID token that [`id_token()`] accepts.
-//! An unknown user gets an [`UnlinkedIdentity`] in a cookie, with which they can register, or link an existing account after
-//! signing in to it.
+//! The browser is redirected with an [`UpstreamLoginState`] in a cookie; nothing is stored on the server. The response
+//! is accepted only with that cookie, at the same source's callback URL, and with an ID token that [`verify_id_token`]
+//! accepts. An unknown user gets an [`UnlinkedIdentity`] in a cookie, with which they can register, or link an existing
+//! account after signing in to it.
 
 mod id_token;
 mod login;

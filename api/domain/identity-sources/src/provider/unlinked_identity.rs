@@ -98,7 +98,7 @@ impl UnlinkedIdentity {
 /// are authenticated.
 ///
 /// # Errors
-/// Inner: see [`LinkIdentityError`]; nothing is written in that case.
+/// Inner error: see [`LinkIdentityError`]; nothing is written in that case.
 pub fn link_to_caller(
     tx: &mut Tx<'_>,
     realm: &RealmId,

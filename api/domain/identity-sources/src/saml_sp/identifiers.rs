@@ -118,7 +118,7 @@ pub fn map_assertion(
 /// principal name has been reassigned.
 ///
 /// # Errors
-/// Outer: when storage fails.
+/// Outer error: when storage fails.
 pub fn select(
     read: &impl Read,
     source: &SourceConfig,
@@ -165,7 +165,7 @@ pub fn record_ambiguous(
         let changes = json!({ "user": user.to_string() });
         domain::record_event(
             tx,
-            &domain::access_from_verified_secret(&source.realm, &actor),
+            &domain::unchecked_access(&source.realm, &actor),
             "idm.ambiguous",
             source.id.as_str(),
             changes,

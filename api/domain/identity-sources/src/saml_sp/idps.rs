@@ -130,7 +130,8 @@ pub fn find_single(view: &View<'_>, source: &SourceConfig) -> Result<Option<Saml
     Ok(found.pop())
 }
 
-/// Returns a value that changes whenever [`for_each`] would visit different IdPs, except when an individual IdP expires.
+/// Returns a value that changes whenever [`for_each`] would visit different IdPs, except when an individual IdP
+/// expires.
 ///
 /// # Errors
 /// When storage fails.

@@ -51,7 +51,7 @@ pub fn find_due(
 
 fn put_state(tx: &mut Tx<'_>, source: &SourceConfig, state: SyncState) -> Result<(), AbortError> {
     let state = SyncState { generation: state.generation + 1, ..state };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<SyncStates>((source.realm.clone(), source.id.clone()), state)?;
     Ok(())
 }
@@ -84,7 +84,7 @@ pub fn upsert_idps(
             Some(_) => changed += 1,
             None => created += 1,
         }
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<SamlIdps>(key, row)?;
     }
     bump_generation_if_written(tx, source).map(|()| (created, changed))
@@ -150,7 +150,7 @@ pub fn finish(
         let actor = source.as_caller(caller);
         domain::record_event(
             tx,
-            &domain::access_from_verified_secret(&source.realm, &actor),
+            &domain::unchecked_access(&source.realm, &actor),
             "idm.sync",
             source.id.as_str(),
             changes,

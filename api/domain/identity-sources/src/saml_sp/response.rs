@@ -53,7 +53,7 @@ pub fn store(
     let key = (realm.clone(), token);
     let SealedValue(sealed) =
         tx.seal::<PostedSamlResponses>(&key, &serde_json::to_vec(response).unwrap_or_default())?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<PostedSamlResponses>(key, PostedSamlResponse { sealed, ends_ms: tx.now().0 + LIFETIME_MS })?;
     Ok(TxDecision::Commit(true))
 }

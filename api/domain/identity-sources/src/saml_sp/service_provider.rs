@@ -58,7 +58,8 @@ pub fn render_metadata(sp: &LocalSp<'_>, realm: &Realm, mapping: &UserMapping, o
     sp.render_metadata(organisation, &realm.privacy_url, &requested)
 }
 
-/// Builds the URL to which the browser is redirected to sign in. `destination` is the same as for [`UpstreamLoginState::new`].
+/// Builds the URL to which the browser is redirected to sign in. `destination` is the same as for
+/// [`UpstreamLoginState::new`].
 #[must_use]
 pub fn build_sign_in_url(
     sp: &LocalSp<'_>,

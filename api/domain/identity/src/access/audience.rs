@@ -30,7 +30,8 @@ pub(crate) fn requires_second_factor(
     Ok(false)
 }
 
-/// Whether a user's application roles need a second factor: one of them needs approval, and an MFA rule covers the user.
+/// Whether a user's application roles need a second factor: one of them needs approval, and an MFA rule covers the
+/// user.
 pub(crate) fn roles_require_second_factor(
     read: &impl Read,
     realm: &StoredRecord<Realms>,

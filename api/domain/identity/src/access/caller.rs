@@ -47,7 +47,7 @@ pub(super) enum CallerCredential {
     None,
 }
 
-/// The caller of an operation: identity, credential, IP address and request id.
+/// The caller of an operation: identity, credential, IP address and request ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Caller {
     pub(crate) principal: Principal,
@@ -151,13 +151,13 @@ impl Caller {
         Self::new(Principal::User(id.to_string()), CallerCredential::Inviter(realm.clone()), None, "")
     }
 
-    /// The id of the identity source, if the caller is one.
+    /// The ID of the identity source, if the caller is one.
     #[must_use]
     pub const fn source_id(&self) -> Option<&SourceId> {
         if let Principal::IdentitySource(id) = &self.principal { Some(id) } else { None }
     }
 
-    /// Whether the caller is the client with this id, acting for itself.
+    /// Whether the caller is the client with this ID, acting for itself.
     #[must_use]
     pub fn is_client(&self, id: &str) -> bool {
         matches!(&self.principal, Principal::Client(client_id) if client_id == id)
@@ -190,7 +190,7 @@ impl Caller {
         }
     }
 
-    /// The name or id of the caller; empty for an anonymous caller and the cluster itself.
+    /// The name or ID of the caller; empty for an anonymous caller and the cluster itself.
     #[must_use]
     pub fn name(&self) -> &str {
         match &self.principal {

@@ -60,7 +60,8 @@ pub(crate) fn check_sector(old: Option<&Client>, new: &Client) -> Result<(), Inv
     Ok(())
 }
 
-/// Whether a registered client can receive pairwise subjects without controlling the host of its sector, as release 0.3 allowed.
+/// Whether a registered client can receive pairwise subjects without controlling the host of its sector, as release 0.3
+/// allowed.
 #[must_use]
 pub fn has_unverified_sector(client: &Client) -> bool {
     client.dynamically_registered && check_sector(None, client).is_err()
@@ -76,8 +77,8 @@ fn has_same_credentials(first: &Client, second: &Client) -> Result<bool, AbortEr
         && (!is_public || first.redirect_uris == second.redirect_uris))
 }
 
-/// Checks an update of a privileged client. `caller` is `None` for a registration access token, which neither an MFA rule nor
-/// its holder's suspension affects.
+/// Checks an update of a privileged client. `caller` is `None` for a registration access token, which neither an MFA
+/// rule nor its holder's suspension affects.
 pub(crate) fn check_privileged_update(
     read: &impl Read,
     realm: &RealmId,
@@ -120,7 +121,8 @@ pub(crate) fn can_delete_own_client(
     caller.map_or(Ok(false), |caller| require_strength(read, realm, caller).map(|()| true))
 }
 
-/// Whether users can make themselves owners of a client, by its registration access token or by being the first to consent.
+/// Whether users can make themselves owners of a client, by its registration access token or by being the first to
+/// consent.
 pub(crate) fn can_claim_client(client: &Client) -> Result<bool, AbortError> {
     Ok(!is_privileged_client(client)?)
 }

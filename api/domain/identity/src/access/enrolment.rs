@@ -58,8 +58,8 @@ pub fn can_admit(read: &impl Read, realm: &RealmId, groups: &[GroupId], caller: 
     is_allowed(authorize_admission(read, realm, groups, caller))
 }
 
-/// Whether a caller may label a new account. Labels can grant permissions elsewhere, so a user has to be an administrator;
-/// a client only has to be allowed to decide every registration request.
+/// Whether a caller may label a new account. Labels can grant permissions elsewhere, so a user has to be an
+/// administrator; a client only has to be allowed to decide every registration request.
 ///
 /// # Errors
 /// When storage fails.

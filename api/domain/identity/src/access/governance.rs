@@ -16,8 +16,8 @@ pub fn can_skip_approval(read: &impl Read, realm: &RealmId, caller: &Caller) -> 
     Ok(check_permissions(read, realm, caller, &[Permission::Operate])? == [true])
 }
 
-/// Whether an administrator may approve a proposal: they are a user who neither proposed the role nor receives it. A client
-/// cannot approve, because it could belong to either.
+/// Whether an administrator may approve a proposal: they are a user who neither proposed the role nor receives it. A
+/// client cannot approve, because it could belong to either.
 ///
 /// # Errors
 /// As [`check_permissions`].

@@ -1,9 +1,9 @@
 //! Access control: every permission decision is made in this module.
 //!
-//! Every function of this crate that changes something calls [`authorize`] in its own transaction, so that the change fails
-//! if the permission is revoked first. `authorize` returns [`WriteAccess`], which writes the audit event that every change needs.
-//! A realm's data is read through [`ReadAccess`], which requires a permission in the same way: code in another crate that
-//! bypasses it does not compile.
+//! Every function of this crate that changes something calls [`authorize`] in its own transaction, so that the change
+//! fails if the permission is revoked first. `authorize` returns [`WriteAccess`], which writes the audit event that
+//! every change needs. A realm's data is read through [`ReadAccess`], which requires a permission in the same way: code
+//! in another crate that bypasses it does not compile.
 //!
 //! ```compile_fail
 //! fn list_users(view: &raft_store_core::View<'_>, realm: &woad_identity::RealmId) {
@@ -20,6 +20,8 @@
 //! ```
 //!
 //! Some operations need no permission, only a secret: a password, a code, a refresh token or a one-time link.
+//! They obtain their `WriteAccess` without a permission check, as does code that records an event for work that is
+//! already authorized. Other crates call [`unchecked_access`](crate::domain::unchecked_access) for this.
 
 mod account_part;
 mod audience;
@@ -91,8 +93,8 @@ use crate::ids::RealmId;
 use crate::realm::Realm;
 use context::AccessContext;
 
-/// Proof that a caller may act in a realm, valid for one state of the store. Obtained only from [`authorize`] or, within this
-/// crate, by verifying a secret.
+/// Proof that a caller may act in a realm, valid for one state of the store. Obtained only from [`authorize`] or,
+/// within this crate, by verifying a secret.
 #[derive(Clone, Copy, Debug)]
 pub struct WriteAccess<'a> {
     realm: &'a RealmId,

@@ -1,4 +1,5 @@
-//! Users cannot extend their own roles, and a temporary administrator cannot give themselves a role that outlasts their own.
+//! Users cannot extend their own roles, and a temporary administrator cannot give themselves a role that outlasts their
+//! own.
 
 use raft_store_core::{AbortError, PermissionDenial, Read};
 
@@ -52,7 +53,7 @@ impl CurrentRoles {
             let mut roles: Vec<_> =
                 administrative.map(|held| (AnyRole::Administrative(held.role), held.ends_ms)).collect();
             for assignment in app_role::effective::list_assignments(read, realm, RoleHolder::Group(group))? {
-                if catalogues.find_live_role(&assignment.key.2, assignment.row.born)?.is_some() {
+                if catalogues.find_live_role(&assignment.key.2, assignment.row.created_revision)?.is_some() {
                     roles.push((AnyRole::Application(assignment.key.2), assignment.row.ends_ms));
                 }
             }

@@ -64,8 +64,8 @@ pub enum Permission {
     ReadVos,
     /// Read a group and its members. Managers of the group or of an ancestor also have this permission.
     ReadGroup(GroupId),
-    /// Read a user's record. Users may read their own; [`super::Part`] decides how much of it their token reveals.
-    /// Group managers may read any user's, to choose whom to add, but only in a browser.
+    /// Read a user's record. Users may read their own; [`super::AccountPart`] decides how much of it their token
+    /// reveals. Group managers may read any user's, to choose whom to add, but only in a browser.
     ReadUser(UserId),
     /// Search for users. Group managers may too, but only in a browser.
     SearchUsers,

@@ -17,7 +17,8 @@ use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::role::{self, Role};
 use crate::user;
 
-/// Maximum number of groups that [`authorize_group_rename`] checks. Each takes up to three of a transaction's 1024 guards.
+/// Maximum number of groups that [`authorize_group_rename`] checks. Each takes up to three of a transaction's 1024
+/// guards.
 const MAX_RENAMED_GROUPS: usize = 200;
 
 /// A holder of privileges that a change could pass to its author, or to a user of the author's choice.
@@ -32,7 +33,7 @@ pub(crate) enum PrivilegeHolder<'a> {
     Client(&'a Client),
 }
 
-/// Checks that a caller has at least the privileges of the given holder. [`authorize`](super::authorize) already performs this
+/// Checks that a caller has at least the privileges of the given holder. [`authorize`] already performs this
 /// check for permissions over a user.
 ///
 /// # Errors
@@ -75,7 +76,7 @@ pub(crate) fn authorize_group_rename(
 /// privileges. A client that does not exist has no privileges.
 ///
 /// # Errors
-/// As [`authorize`](super::authorize).
+/// As [`authorize`].
 pub(crate) fn authorize_client_management<'a>(
     read: &impl Read,
     realm: &'a RealmId,

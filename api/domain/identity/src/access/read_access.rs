@@ -26,7 +26,8 @@ use crate::user::{self, CertificateIdentity, DistinguishedName, Provenance, User
 use crate::voms::{self, Fqan, GroupExplanation, MemberListError, VoMemberListing, Vos};
 use crate::{exchange, password, signin, token};
 
-/// Read access to a realm at one state of the store. Obtained only from [`super::see`] and [`super::WriteAccess`].
+/// Read access to a realm at one state of the store. Obtained only from [`super::authorize_read`] and
+/// [`super::WriteAccess`].
 #[derive(Debug)]
 pub struct ReadAccess<'a, R> {
     read: &'a R,
@@ -88,7 +89,7 @@ impl<'a, R> ReadAccess<'a, R> {
 
 #[expect(clippy::missing_errors_doc, reason = "stated once in the module documentation")]
 impl<R: Read> ReadAccess<'_, R> {
-    /// Returns the user with this id.
+    /// Returns the user with this ID.
     pub fn user(self, id: UserId) -> Result<Option<StoredRecord<Users>>, AbortError> {
         Ok(self.filter_users(user::get(self.read, self.realm, id)?).next())
     }
@@ -147,7 +148,7 @@ impl<R: Read> ReadAccess<'_, R> {
         consent::list_client_access(self.read, self.realm, user)
     }
 
-    /// Returns the group with this id.
+    /// Returns the group with this ID.
     pub fn group(self, id: GroupId) -> Result<Option<StoredRecord<Groups>>, AbortError> {
         match (group::get(self.read, self.realm, id)?, self.source_filter) {
             (Some(group), Some(filter)) => filter.filter_group(self.read, group),
@@ -237,7 +238,7 @@ impl<R: Read> ReadAccess<'_, R> {
         Ok(if stored.is_some() && self.user(user)?.is_some() { stored } else { None })
     }
 
-    /// Returns the ids of all members of a group. A transaction that reads them conflicts with any user joining or
+    /// Returns the IDs of all members of a group. A transaction that reads them conflicts with any user joining or
     /// leaving.
     pub fn member_ids(self, group: GroupId) -> Result<Vec<UserId>, AbortError> {
         let members = self.read.all::<MembersOfGroup>(&(self.realm.clone(), group))?;
@@ -247,7 +248,7 @@ impl<R: Read> ReadAccess<'_, R> {
         Ok(members.into_iter().filter(|member| is_visible(&member.row)).map(|member| member.key.1).collect())
     }
 
-    /// Returns the permanent managers of a group, ordered by user id.
+    /// Returns the permanent managers of a group, ordered by user ID.
     pub fn managers(self, group: GroupId) -> Result<Vec<StoredRecord<GroupManagers>>, AbortError> {
         group::list_managers(self.read, self.realm, group)
     }
@@ -257,7 +258,7 @@ impl<R: Read> ReadAccess<'_, R> {
         role::list_manager_grants(self.read, self.realm, group)
     }
 
-    /// Returns the client with this id.
+    /// Returns the client with this ID.
     pub fn client(self, id: &ClientId) -> Result<Option<StoredRecord<Clients>>, AbortError> {
         client::get(self.read, self.realm, id)
     }
@@ -293,7 +294,7 @@ impl<R: Read> ReadAccess<'_, R> {
         refresh::validate_family(self.read, self.realm, family)
     }
 
-    /// Returns the scope policy with this id.
+    /// Returns the scope policy with this ID.
     pub fn policy(self, id: PolicyId) -> Result<Option<StoredRecord<ScopePolicies>>, AbortError> {
         policy::get(self.read, self.realm, id)
     }
@@ -303,12 +304,12 @@ impl<R: Read> ReadAccess<'_, R> {
         if vo.key.0 == *self.realm { voms::explain(self.read, vo, user) } else { Ok(Vec::new()) }
     }
 
-    /// Returns all scope policies, ordered by id.
+    /// Returns all scope policies, ordered by ID.
     pub fn policies(self) -> Result<Vec<StoredRecord<ScopePolicies>>, AbortError> {
         policy::list(self.read, self.realm)
     }
 
-    /// Returns all exchange policies, ordered by id.
+    /// Returns all exchange policies, ordered by ID.
     pub fn exchange_policies(self) -> Result<Vec<StoredRecord<ExchangePolicies>>, AbortError> {
         exchange::policy::list(self.read, self.realm)
     }
@@ -317,7 +318,7 @@ impl<R: Read> ReadAccess<'_, R> {
 /// Listings. Available only on views: they do not guard what they read, so a transaction could not rely on them.
 #[expect(clippy::missing_errors_doc, reason = "stated once in the module documentation")]
 impl ReadAccess<'_, View<'_>> {
-    /// Lists at most `limit` users after `after`, ordered by id.
+    /// Lists at most `limit` users after `after`, ordered by ID.
     pub fn users(self, after: Option<UserId>, limit: usize) -> Result<Vec<StoredRecord<Users>>, AbortError> {
         let Some(filter) = self.source_filter else {
             return Ok(self.filter_users(user::list(self.read, self.realm, after, limit)?).collect());
@@ -332,7 +333,7 @@ impl ReadAccess<'_, View<'_>> {
         Ok(self.filter_users(user::find_by_external_id(self.read, self.realm, id)?).collect())
     }
 
-    /// Lists at most `limit` groups after `after`, ordered by id.
+    /// Lists at most `limit` groups after `after`, ordered by ID.
     pub fn groups(self, after: Option<GroupId>, limit: usize) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
         match self.source_filter {
             Some(filter) => filter.list_groups(self.read, self.realm, after, limit),
@@ -347,7 +348,7 @@ impl ReadAccess<'_, View<'_>> {
         found.into_iter().filter_map(|group| filter.filter_group(self.read, group).transpose()).collect()
     }
 
-    /// Lists at most `limit` memberships of a group after `after`, ordered by user id, including those that have not
+    /// Lists at most `limit` memberships of a group after `after`, ordered by user ID, including those that have not
     /// started. Omits users who are being deleted.
     pub fn members(
         self,
@@ -459,7 +460,7 @@ impl ReadAccess<'_, View<'_>> {
         client::list_with_home_page(self.read, self.realm, after, limit)
     }
 
-    /// Lists at most `limit` clients after `after`, ordered by id, and never more than [`client::MAX_PAGE`].
+    /// Lists at most `limit` clients after `after`, ordered by ID, and never more than [`client::MAX_PAGE`].
     pub fn clients(self, after: Option<&ClientId>, limit: usize) -> Result<Vec<StoredRecord<Clients>>, AbortError> {
         client::list(self.read, self.realm, after, limit)
     }

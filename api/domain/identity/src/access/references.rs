@@ -8,13 +8,14 @@ use super::permission::Permission;
 use crate::group::Group;
 use crate::ids::RealmId;
 
-/// Whether the caller may give a group a name that a setting or policy is waiting for. That has the effect of editing them.
+/// Whether the caller may give a group a name that a setting or policy is waiting for. That has the effect of editing
+/// them.
 pub(crate) fn can_resolve_references(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
     Ok(check_permissions(read, realm, caller, &[Permission::Administer])? == [true])
 }
 
-/// Whether the caller may rename or move a group that a Cedar policy names. An application that passes the old name in its
-/// requests no longer matches the policy, which lifts a `forbid`.
+/// Whether the caller may rename or move a group that a Cedar policy names. An application that passes the old name in
+/// its requests no longer matches the policy, which lifts a `forbid`.
 pub(crate) fn can_rename_policy_group(
     read: &impl Read,
     realm: &RealmId,
@@ -24,7 +25,8 @@ pub(crate) fn can_rename_policy_group(
     Ok(is_own_source(caller, group) || can_resolve_references(read, realm, caller)?)
 }
 
-/// Whether the caller may delete a group that is in use. Its own identity source may: the members must lose their access.
+/// Whether the caller may delete a group that is in use. Its own identity source may: the members must lose their
+/// access.
 pub(crate) fn can_delete_referenced_group(caller: &Caller, group: &Group) -> bool {
     is_own_source(caller, group)
 }

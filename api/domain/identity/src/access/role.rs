@@ -28,7 +28,7 @@ impl Role {
     }
 
     /// Whether the role grants `holder` this permission. A group manager's permissions depend on the group: see
-    /// [`group::is_manager`](crate::group::is_manager).
+    /// [`group::is_manager`](crate::group::is_manager()).
     pub(super) fn grants_permission(self, permission: Permission, holder: UserId) -> bool {
         let by_scope = || permission.scopes().iter().any(|scope| self.grants_scope(scope));
         match self {

@@ -12,7 +12,7 @@ use crate::user::{self, SourceLink, UserStatus, Users};
 /// Number of groups read per batch.
 const GROUP_BATCH_SIZE: usize = 500;
 
-/// An identity source's id, zero-padded into an array so that it is `Copy`.
+/// An identity source's ID, zero-padded into an array so that it is `Copy`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SourceFilter([u8; MAX_SOURCE_ID]);
 
@@ -75,7 +75,7 @@ impl SourceFilter {
         Ok(Some(group))
     }
 
-    /// Lists at most `limit` of the source's groups after `after`, ordered by id.
+    /// Lists at most `limit` of the source's groups after `after`, ordered by ID.
     pub(super) fn list_groups(
         &self,
         view: &View<'_>,

@@ -61,7 +61,8 @@ pub(crate) fn require_strength(read: &impl Read, realm: &RealmId, caller: &Calle
     }
 }
 
-/// Whether a session is recent enough to add a credential to its account. A form that is being submitted gets twice the time.
+/// Whether a session is recent enough to add a credential to its account. A form that is being submitted gets twice the
+/// time.
 #[must_use]
 pub fn can_add_credential(session: &LiveSession, now: Timestamp, is_submitting: bool) -> bool {
     now.0.saturating_sub(session.auth_time_ms())

@@ -8,7 +8,7 @@ use crate::ids::{RealmId, UserId};
 use crate::user::User;
 
 impl AccessContext {
-    /// Returns the caller's id if this permission shows them other users only because they manage a group.
+    /// Returns the caller's ID if this permission shows them other users only because they manage a group.
     pub(super) fn reads_as_group_manager(
         &self,
         read: &impl Read,

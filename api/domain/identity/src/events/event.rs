@@ -26,7 +26,8 @@ struct NewEventBody<'a> {
     changes: Value,
 }
 
-/// Writes an event as part of the transaction. For a realm's chain, call [`crate::access::WriteAccess::record_event`] instead.
+/// Writes an event as part of the transaction. For a realm's chain, call [`crate::access::WriteAccess::record_event`]
+/// instead.
 pub(crate) fn record(
     tx: &mut Tx<'_>,
     chain: &AuditChain,
@@ -61,10 +62,10 @@ pub struct AuditEventBody<'a> {
     pub actor: AuditActor<'a>,
     /// The IP address that the request came from.
     pub address: Option<IpAddr>,
-    /// The request's id.
+    /// The request's ID.
     #[serde(borrow, default)]
     pub request: Cow<'a, str>,
-    /// The object of the event, usually an id.
+    /// The object of the event, usually an ID.
     #[serde(borrow, alias = "subject")]
     pub object: Cow<'a, str>,
     /// Event-specific details.
@@ -78,11 +79,11 @@ pub struct AuditActor<'a> {
     /// `operator`, `client`, `user`, `anonymous` or `system`.
     #[serde(borrow)]
     pub kind: Cow<'a, str>,
-    /// The actor's id or name; empty if the kind is sufficient.
+    /// The actor's ID or name; empty if the kind is sufficient.
     #[serde(borrow, default, skip_serializing_if = "str::is_empty")]
     pub id: Cow<'a, str>,
-    /// The name of the cluster job, or `idm:` followed by the id of the identity source. This is not stored in `id`,
-    /// because readers of 0.2 recognise the cluster itself by an empty id.
+    /// The name of the cluster job, or `idm:` followed by the ID of the identity source. This is not stored in `id`,
+    /// because readers of 0.2 recognise the cluster itself by an empty ID.
     #[serde(borrow, default, skip_serializing_if = "str::is_empty")]
     pub job: Cow<'a, str>,
 }

@@ -41,7 +41,7 @@ pub struct Subscription {
     pub created_ms: u64,
 }
 
-/// Subscriptions by realm and id.
+/// Subscriptions by realm and ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Subscriptions;
 
@@ -119,7 +119,7 @@ impl Table for DeliveryCursors {
 /// A user who has been, or may have been, provisioned to a SCIM target.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct ProvisionedUser {
-    /// The user's id at the target; empty if not yet known.
+    /// The user's ID at the target; empty if not yet known.
     #[prost(string, tag = "1")]
     pub remote_id: String,
     /// The SHA-256 of the data that the target last accepted; empty if the user is deactivated there, or nothing was
@@ -132,19 +132,20 @@ pub struct ProvisionedUser {
     /// The reason why the target rejected the user; empty if it accepted them.
     #[prost(string, tag = "4")]
     pub rejection: String,
-    /// Whether a restore went back to before the user was created. Their account is deactivated, not deleted. Since level 4.
+    /// Whether a restore went back to before the user was created. Their account is deactivated, not deleted. Since
+    /// level 4.
     #[prost(bool, tag = "5")]
     pub lost_in_restore: bool,
 }
 
 /// Returns the key under which a SCIM target's users are recorded. It includes the creation time, because a later
-/// subscription with the same id may be another service.
+/// subscription with the same ID may be another service.
 #[must_use]
 pub fn ledger_key(subscription: &StoredRecord<Subscriptions>) -> String {
     format!("{} {}", subscription.key.1, subscription.row.created_ms)
 }
 
-/// Provisioned users by realm, subscription and user id.
+/// Provisioned users by realm, subscription and user ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ProvisionedUsers;
 

@@ -45,7 +45,7 @@ pub fn set(
     let expiry_ms = |lifetime: Duration| now.plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX)).0;
     let row = EmailCount { count: 0, counted_ms: now.0, expires_ms: lifetime.map_or(0, expiry_ms), through };
     let record_key = hashed_key(tx, realm, [KEY_LABEL, name.as_bytes()])?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<EmailCounts>(record_key, row)?;
     Ok(())
 }

@@ -15,7 +15,7 @@ use crate::text::fold;
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad mail counts v1";
 
-/// A rate limit: a burst of `most` emails, and one more every `forgives_ms`.
+/// A rate limit: a burst of `burst` emails, and one more every `refill_ms`.
 struct RateLimit {
     name: &'static [u8],
     burst: u32,
@@ -139,7 +139,7 @@ impl RateCounter {
     fn increment(mut self, tx: &mut Tx<'_>) -> Result<(), AbortError> {
         self.row.count += 1;
         self.row.expires_ms = self.row.counted_ms + u64::from(self.row.count) * self.limit.refill_ms;
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<EmailCounts>(self.key, self.row)?;
         Ok(())
     }

@@ -1,8 +1,8 @@
 //! The ledger of imported objects. A later run imports none of them again, so that anything removed or revoked since
 //! stays that way.
 //!
-//! Records are keyed by keyed hashes and hold ids only in masked form, so they reveal nothing about a user to a reader
-//! who does not already know the id.
+//! Records are keyed by keyed hashes and hold IDs only in masked form, so they reveal nothing about a user to a reader
+//! who does not already know the ID.
 
 use aws_lc_rs::hmac;
 use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Tx};
@@ -20,7 +20,7 @@ pub struct ImportRecord {
     /// The time of the import, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub at_ms: u64,
-    /// The object's local id, masked with the other half of the hash that forms its key.
+    /// The object's local ID, masked with the other half of the hash that forms its key.
     #[prost(bytes = "vec", tag = "2")]
     pub id: Vec<u8>,
     /// Whether the object was suspended at the source when last seen.
@@ -47,7 +47,7 @@ impl Table for Imports {
 pub struct LedgerEntry {
     /// The time of the import, in milliseconds of cluster time.
     pub at_ms: u64,
-    /// The local id, if the object is a user or a group.
+    /// The local ID, if the object is a user or a group.
     pub id: [u8; 16],
     /// Whether the object was suspended at the source.
     pub suspended: bool,
@@ -75,7 +75,7 @@ impl ImportLedger {
         Ok(Some(Self { realm: realm.clone(), key }))
     }
 
-    /// Returns the record's key, and the mask for its id.
+    /// Returns the record's key, and the mask for its ID.
     fn locate(&self, name: &str) -> (<Imports as Table>::Key, [u8; 16]) {
         let hash = hmac::sign(&self.key, &[PURPOSE, name.as_bytes()].concat());
         let half = |from: usize| apply_mask(hash.as_ref().get(from..).unwrap_or_default(), [0; 16]);
@@ -100,7 +100,7 @@ impl ImportLedger {
         let (key, mask) = self.locate(name);
         let row =
             ImportRecord { at_ms: entry.at_ms, id: apply_mask(&entry.id, mask).to_vec(), suspended: entry.suspended };
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Imports>(key, row)?;
         Ok(())
     }

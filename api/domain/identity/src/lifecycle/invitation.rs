@@ -32,8 +32,8 @@ pub struct Invitation {
     pub token: Vec<u8>,
     /// The revision of the state in which the link was created.
     #[prost(uint64, tag = "7")]
-    pub born_revision: u64,
-    /// The id of the email that contains the link.
+    pub created_revision: u64,
+    /// The ID of the email that contains the link.
     #[prost(bytes = "vec", tag = "8")]
     pub message: Vec<u8>,
     /// The creation time. Like all times in this record, it is in milliseconds of cluster time.
@@ -65,7 +65,7 @@ impl Invitation {
     /// Returns the groups that the invitee will join.
     ///
     /// # Errors
-    /// When the record holds an invalid id.
+    /// When the record holds an invalid ID.
     pub fn groups(&self) -> Result<Vec<GroupId>, AbortError> {
         self.groups.iter().map(|group| decode_id(group).map(GroupId)).collect()
     }
@@ -73,7 +73,7 @@ impl Invitation {
     /// Returns the inviting member, or `None` for an operator.
     ///
     /// # Errors
-    /// When the record holds an invalid id.
+    /// When the record holds an invalid ID.
     pub fn inviter(&self) -> Result<Option<UserId>, AbortError> {
         decode_user_id(&self.inviter)
     }
@@ -81,21 +81,21 @@ impl Invitation {
     /// Returns the member with a different email address who wants to use the invitation.
     ///
     /// # Errors
-    /// When the record holds an invalid id.
+    /// When the record holds an invalid ID.
     pub fn claimant(&self) -> Result<Option<UserId>, AbortError> {
         decode_user_id(&self.claimant)
     }
 
-    /// Returns the id of the email that contains the link.
+    /// Returns the ID of the email that contains the link.
     ///
     /// # Errors
-    /// When the record holds an invalid id.
+    /// When the record holds an invalid ID.
     pub fn message(&self) -> Result<MessageId, AbortError> {
         decode_id(&self.message).map(MessageId)
     }
 }
 
-/// Invitations by realm and id. An expired one reads as absent, whether or not it has been swept.
+/// Invitations by realm and ID. An expired one reads as absent, whether or not it has been swept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Invitations;
 
@@ -143,11 +143,11 @@ pub fn find_by_token(
     }
     let Some(found) = read.find::<InvitationByToken>(&(realm.clone(), *token))? else { return Ok(None) };
     let is_valid = read.now().0 < found.row.link_ends_ms
-        && restore::is_revision_retained(read, Revision(found.row.born_revision))?;
+        && restore::is_revision_retained(read, Revision(found.row.created_revision))?;
     Ok(is_valid.then_some(found))
 }
 
-/// Returns the invitation with this id.
+/// Returns the invitation with this ID.
 ///
 /// # Errors
 /// When storage fails.

@@ -12,7 +12,7 @@ use crate::{restore, tables};
 /// An event whose most recent time is stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimestampKey {
-    /// A client or service acted for a user: see [`crate::uses`]. Sign-ins are in
+    /// A client or service acted for a user: see [`crate::activity`]. Sign-ins are in
     /// [`LastLogins`](crate::signin::LastLogins).
     Used(UserId),
     /// The realm enabled the grace period after end dates.
@@ -26,7 +26,7 @@ pub enum TimestampKey {
     ApprovalRequested,
 }
 
-/// The placeholder in keys that have no user id.
+/// The placeholder in keys that have no user ID.
 const NO_USER: UserId = UserId([0; 16]);
 
 impl Key for TimestampKey {

@@ -23,7 +23,7 @@ const SITES: [&str; 3] = ["CNAF", "RAL", ""];
 type UserMap = BTreeMap<ResourceId, User>;
 
 fn id(number: u16) -> ResourceId {
-    // Spread over the whole range, as random ids are.
+    // Spread over the whole range, as random IDs are.
     u128::from(number).wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835).to_be_bytes()
 }
 

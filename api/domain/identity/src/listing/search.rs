@@ -119,9 +119,9 @@ impl TextMatcher {
         if self.folded.is_empty() {
             return users.select_all();
         }
-        let name = format!("{searched:?} {}", self.folded);
+        let cache_key = format!("{searched:?} {}", self.folded);
         let predicate = |row: RowFields<'_>| self.matches_user(row, searched);
-        users.select(name.as_bytes(), &RowFilter::new(&predicate).with_text(self.folded.as_bytes()))
+        users.select(cache_key.as_bytes(), &RowFilter::new(&predicate).with_text(self.folded.as_bytes()))
     }
 
     /// Adds every resource whose ID begins with the text.
@@ -148,8 +148,8 @@ fn select_by_label(list: &ResourceList, prefix: &str, name: &str, value: Option<
         row.values(ListField::Label)
             .any(|item| if value.is_some() { item == expected } else { item.starts_with(&expected) })
     };
-    let name = [if value.is_some() { "label " } else { "labels " }.as_bytes(), &expected].concat();
-    list.select(&name, &RowFilter::new(&predicate).with_exact_value(ListField::Label, &expected))
+    let cache_key = [if value.is_some() { "label " } else { "labels " }.as_bytes(), &expected].concat();
+    list.select(&cache_key, &RowFilter::new(&predicate).with_exact_value(ListField::Label, &expected))
 }
 
 impl RealmLists {

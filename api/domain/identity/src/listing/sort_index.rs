@@ -86,7 +86,7 @@ impl<'a> SortKey<'a> {
 /// A run of consecutive slots in a sort index.
 #[derive(Clone, Debug)]
 struct IndexChunk {
-    /// The [`prefix`] of the first slot's key, so that finding the right chunk reads few rows.
+    /// The [`prefix`](SortKey::prefix) of the first slot's key, so that finding the right chunk reads few rows.
     first_prefix: u64,
     slots: Arc<Vec<Slot>>,
 }
@@ -148,8 +148,8 @@ impl SortIndex {
         IndexChunk { first_prefix: first.map_or(u64::MAX, |key| key.prefix(self.fields)), slots: Arc::new(slots) }
     }
 
-    /// Returns whether a slot sorts before `key` or, with `inclusive`, has that key. Fetching rows from memory dominates
-    /// the cost, so nothing unnecessary is read.
+    /// Returns whether a slot sorts before `key` or, with `inclusive`, has that key. Fetching rows from memory
+    /// dominates the cost, so nothing unnecessary is read.
     fn is_before(&self, rows: &RowStore, slot: Slot, key: &SortKey<'_>, inclusive: bool) -> bool {
         let order = match rows.row(slot) {
             Some(row) if !self.fields.is_empty() => SortValues::from_row(self.fields, row).cmp(&key.values),

@@ -18,7 +18,7 @@ struct UserChange {
 }
 
 fn id(number: u16) -> UserId {
-    // Spread over the whole range, as random ids are.
+    // Spread over the whole range, as random IDs are.
     let spread = u128::from(number).wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835);
     UserId(spread.to_be_bytes())
 }

@@ -196,7 +196,7 @@ impl UserListQuery {
             .then(|| self.select(users, MAX_COUNTED))?
     }
 
-    /// Selects all matches. Returns `None` if there are more than `limit`, unless `among` lists them.
+    /// Selects all matches. Returns `None` if there are more than `limit`, unless `only_ids` lists them.
     fn select(&self, users: &ResourceList, limit: usize) -> Option<RowSelection> {
         let predicate = |fields: RowFields<'_>| self.matches(fields);
         if let Some(ids) = self.only_ids.clone().or_else(|| self.find_contiguous(users, limit)) {

@@ -69,7 +69,7 @@ pub fn record(
     }
     let key = (realm.clone(), at.0.to_owned(), at.1.to_owned());
     match item {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         Some(item) => tx.put::<AppliedItems>(key, item).map(drop),
         None => tx.delete::<AppliedItems>(&key).map(drop),
     }

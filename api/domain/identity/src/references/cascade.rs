@@ -21,7 +21,7 @@ pub(super) fn invalidate_compiled_policies(tx: &mut Tx<'_>, realm: &RealmId, cli
     if let Ok(client) = crate::ClientId::parse(client)
         && let Some(set) = tx.get::<PolicySets>(&(realm.clone(), client))?
     {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<PolicySets>(set.key, set.row)?;
     }
     Ok(())
@@ -35,7 +35,7 @@ fn remove_reference(
 ) -> Result<(), AbortError> {
     let (name, allowed) = (&reference.name, WriteAccess::from_verified_secret(realm, caller));
     let number = || name.parse().map_err(|_| AbortError::corrupt("id of a policy"));
-    // No write here adds a key to a unique index, so none fails with `Taken`.
+    // No write here adds a key to a unique index, so none fails with `DuplicateKeyError`.
     match (reference.kind, &reference.target) {
         (ReferrerKind::PermittingScopePolicy | ReferrerKind::DenyingScopePolicy, _) => {
             policy::delete(tx, realm, PolicyId(number()?), None, caller).map(drop)

@@ -21,8 +21,8 @@ pub enum TargetKind {
 pub enum OnDelete {
     /// The reference is removed in the same transaction.
     Cascade,
-    /// The reference loses its effect, and is removed later or kept as history. It cannot apply to a successor, because the id is
-    /// random or the record is older than the successor.
+    /// The reference loses its effect, and is removed later or kept as history. It cannot apply to a successor, because
+    /// the ID is random or the record is older than the successor.
     Invalidate,
     /// The deletion is rejected, with the list of referrers.
     Restrict,
@@ -55,8 +55,8 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (Role, Restrict, &[t::POLICY_VERSIONS, t::POLICY_FILES]),
     (Role, Invalidate, &[t::ROLE_CATALOGUES, t::ROLE_ASSIGNMENTS, t::ROLE_PROPOSALS, t::HELD_ROLE_ENDS]),
     (Role, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
-    // A scope is a string that services interpret, with or without its description in the realm. Removing a denial with that
-    // description would grant the scope.
+    // A scope is a string that services interpret, with or without its description in the realm. Removing a denial with
+    // that description would grant the scope.
     (Scope, Keep, &[t::REALMS, t::CLIENTS, t::SCOPE_POLICIES, t::EXCHANGE_POLICIES]),
     (Scope, Keep, &[t::CODES, t::DEVICE_CODES, t::PUSHED_REQUESTS, t::REFRESH_FAMILIES, t::CONSENTS]),
     (Scope, Invalidate, &[t::APPLIED_ITEMS]),

@@ -1,4 +1,5 @@
-//! Finds the references in a realm's configuration. Those that each user has, such as memberships and tokens, are not listed.
+//! Finds the references in a realm's configuration. Those that each user has, such as memberships and tokens, are not
+//! listed.
 
 use raft_store_core::{AbortError, ClusterLevel, Read, Table as _, View};
 use woad_settings::identity_source::{GROUP_PARENT, MOVE_FROM};
@@ -203,10 +204,11 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
             }
         }
         ReferenceTarget::Role(role) => {
-            let born = CatalogueCache::new(view, realm).find_role(role)?.map(|role| role.created_revision);
+            let created_revision = CatalogueCache::new(view, realm).find_role(role)?.map(|role| role.created_revision);
             for catalogue in view.scan::<RoleCatalogues>(realm, None, usize::MAX)? {
                 for (name, other) in &catalogue.row.roles {
-                    if born.is_some() && other.includes.get(&role.to_string()) == born.as_ref() {
+                    if created_revision.is_some() && other.includes.get(&role.to_string()) == created_revision.as_ref()
+                    {
                         add(ReferrerKind::Role, RoleName::from_stored(&catalogue.key.1, name).to_string(), "includes");
                     }
                 }
@@ -214,7 +216,7 @@ fn find_by_target(read: &impl Read, realm: &RealmId, target: &ReferenceTarget) -
             for assignment in view.all::<AssignmentsOfGroups>(&AssignmentsOfGroups::prefix(realm))? {
                 if let RoleHolder::Group(id) = assignment.key.1
                     && assignment.key.2 == *role
-                    && Some(assignment.row.born) == born
+                    && Some(assignment.row.created_revision) == created_revision
                 {
                     add(
                         ReferrerKind::RoleAssignment,

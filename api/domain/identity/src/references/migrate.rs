@@ -1,4 +1,4 @@
-//! Binds stored group names to ids: those from release 0.3, and those that were set before their group existed.
+//! Binds stored group names to IDs: those from release 0.3, and those that were set before their group existed.
 //!
 //! Binding changes nothing that administrators see, so it writes no audit event.
 
@@ -36,7 +36,7 @@ pub(super) fn can_bind(tx: &Tx<'_>, reference: &Reference) -> bool {
 pub(super) fn bind(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference) -> Result<(), AbortError> {
     tx.marker::<GroupNameMarker>(realm)?;
     let missing = || AbortError::corrupt("referrer");
-    // No write here changes a unique index, so none fails with `Taken`.
+    // No write here changes a unique index, so none fails with `DuplicateKeyError`.
     match reference.kind {
         ReferrerKind::RealmSetting => {
             let mut stored = realm::get(tx, realm)?.ok_or_else(missing)?;

@@ -1,6 +1,6 @@
 //! Stored references to users, groups, clients, roles, scopes and identity sources (ADR 0062).
 //!
-//! A reference holds its target's id, so that a rename changes no decision. Its [declaration](on_delete) defines the
+//! A reference holds its target's ID, so that a rename changes no decision. Its [declaration](on_delete) defines the
 //! effect of deleting the target, so that a new object with an old name inherits nothing.
 
 pub(crate) mod cascade;

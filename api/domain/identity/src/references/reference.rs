@@ -19,15 +19,15 @@ pub enum ReferenceTarget {
     User(UserId),
     /// A group.
     Group(GroupId),
-    /// A group's full name that is not bound to an id.
+    /// A group's full name that is not bound to an ID.
     GroupName(String),
-    /// A client, by its id.
+    /// A client, by its ID.
     Client(String),
     /// An application role.
     Role(RoleName),
     /// A scope.
     Scope(String),
-    /// An identity source, by its id.
+    /// An identity source, by its ID.
     IdentitySource(String),
 }
 
@@ -99,7 +99,7 @@ impl ReferrerKind {
 pub struct Reference {
     /// The kind of referrer.
     pub kind: ReferrerKind,
-    /// The referrer's id or name.
+    /// The referrer's ID or name.
     pub name: String,
     /// The setting or file that holds the reference; empty if the whole referrer depends on the target.
     pub field: String,

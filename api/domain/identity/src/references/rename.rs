@@ -33,7 +33,7 @@ pub enum GroupNameError {
     /// Applications may pass the group's name in decision requests.
     #[error("a Cedar policy names this group or a subgroup, so only an administrator can rename or move it")]
     NamedByPolicy,
-    /// Settings and files accept a name or an id, and would confuse the two groups.
+    /// Settings and files accept a name or an ID, and would confuse the two groups.
     #[error("the name of a top-level group cannot be the id of another group")]
     SameAsId,
 }
@@ -74,7 +74,7 @@ pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller
     Ok(false)
 }
 
-/// Returns whether the full name of the group `id` would be the id of another group.
+/// Returns whether the full name of the group `id` would be the ID of another group.
 pub(crate) fn is_other_groups_id(
     read: &impl Read,
     realm: &RealmId,
@@ -88,7 +88,7 @@ pub(crate) fn is_other_groups_id(
 }
 
 /// Returns the identity source that would create the group again under its old name. A source that uses SCIM knows its
-/// groups by id, and would not.
+/// groups by ID, and would not.
 fn find_naming_source(read: &impl Read, group: &StoredRecord<Groups>) -> Result<Option<Reference>, AbortError> {
     let source =
         SourceId::parse(&group.row.source).map_or(Ok(None), |id| identity_source::get(read, &group.key.0, &id))?;

@@ -1,4 +1,5 @@
-//! The settings of a realm and of an identity source that refer to groups. They are stored with ids and shown with names.
+//! The settings of a realm and of an identity source that refer to groups. They are stored with IDs and shown with
+//! names.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +20,7 @@ pub fn parse_group_mapping(line: &str) -> Option<(&str, &str)> {
         .filter(|(source_group, realm_group)| !source_group.is_empty() && !realm_group.is_empty())
 }
 
-/// Returns the group that an entry of a setting refers to, by id or by full name.
+/// Returns the group that an entry of a setting refers to, by ID or by full name.
 ///
 /// # Errors
 /// When storage fails.
@@ -36,7 +37,7 @@ fn to_id(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String
     Ok(resolve_group(read, realm, entry)?.map(|id| id.to_string()))
 }
 
-/// Returns the full name for an entry, unless that name would be read back as another group's id.
+/// Returns the full name for an entry, unless that name would be read back as another group's ID.
 fn to_name(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, AbortError> {
     let Some(id) = resolve_group(read, realm, entry)? else { return Ok(None) };
     let Some(name) = group::full_name(read, realm, id)? else { return Ok(None) };
@@ -92,7 +93,7 @@ pub(super) fn visit_source(
     Ok(())
 }
 
-/// Replaces the names of existing groups by their ids, which release 0.3 understands too.
+/// Replaces the names of existing groups by their IDs, which release 0.3 understands too.
 pub(crate) fn bind_realm(read: &impl Read, realm: &RealmId, row: &mut Realm) -> Result<(), AbortError> {
     visit_realm(row, |_, entry| to_id(read, realm, entry))
 }
@@ -107,7 +108,7 @@ pub fn with_group_names(read: &impl Read, realm: &StoredRecord<Realms>) -> Resul
     Ok(row)
 }
 
-/// Replaces the names of existing groups in an identity source's settings by their ids, once the upgrade is finalised.
+/// Replaces the names of existing groups in an identity source's settings by their IDs, once the upgrade is finalised.
 ///
 /// # Errors
 /// When storage fails.
@@ -120,7 +121,7 @@ pub fn bind_source(
     visit_source(settings, |_, entry| convert(read.unguarded(), realm, entry))
 }
 
-/// Replaces the group ids in an identity source's settings by current names.
+/// Replaces the group IDs in an identity source's settings by current names.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,8 +1,8 @@
 //! Decides whether two email addresses reach the same mailbox.
 //!
 //! [`fold::email`](super::fold::email) keeps similar addresses from belonging to different accounts, and also equates
-//! addresses of different domains, such as `straße.example` and `strasse.example`. Use it to find an account. Use this module to
-//! decide which address an emailed secret has verified.
+//! addresses of different domains, such as `straße.example` and `strasse.example`. Use it to find an account. Use this
+//! module to decide which address an emailed secret has verified.
 
 use unicode_normalization::UnicodeNormalization;
 

@@ -34,7 +34,7 @@ const CERTIFICATE_AUTH_METHODS: [AuthMethod; 2] = [AuthMethod::TlsClientAuth, Au
 /// The ID token signing algorithms that every realm supports. RS256 comes first, because some clients pick the first
 /// entry and all support it.
 const ID_TOKEN_ALGS: [IdTokenAlg; 2] = [IdTokenAlg::Rs256, IdTokenAlg::Es256];
-/// The claims of an ID token that describe the token and the login. Claims about the user are in [`PERSON_CLAIMS`] and
+/// The claims of an ID token that describe the token and the login. Claims about the user are in [`USER_CLAIMS`] and
 /// [`AFFILIATION_CLAIMS`].
 const ID_TOKEN_CLAIMS: [&str; 10] = ["iss", "sub", "aud", "exp", "iat", "auth_time", "nonce", "at_hash", "acr", "amr"];
 

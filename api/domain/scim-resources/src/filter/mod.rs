@@ -1,4 +1,4 @@
-//! Filters (RFC 7644 §3.4.2.2): text is parsed into a [`Syntax`], which is resolved against a resource type's
+//! Filters (RFC 7644 §3.4.2.2): text is parsed into a [`FilterExpr`], which is resolved against a resource type's
 //! attributes into a [`Filter`].
 
 mod eval;

@@ -1,4 +1,4 @@
-//! Parses the grammar in figure 1 of RFC 7644. `not` binds more tightly than `parse_and`, and `parse_and` more tightly than `parse_or`.
+//! Parses the grammar in figure 1 of RFC 7644. `not` binds more tightly than `and`, and `and` more tightly than `or`.
 
 use super::FilterError;
 use super::lexer::{Token, tokenize};

@@ -70,7 +70,7 @@ pub struct ListContext<'a> {
 /// Returns the resources of these types that match the query, as a `ListResponse`.
 ///
 /// # Errors
-/// Inner: see [`ListError`]. Outer: when storage fails.
+/// Inner error: see [`ListError`]. Outer error: when storage fails.
 pub fn execute_query(
     context: ListContext<'_>,
     kinds: &[&'static ResourceType],

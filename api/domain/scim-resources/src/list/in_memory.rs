@@ -85,8 +85,8 @@ impl ListPlan {
         }
     }
 
-    /// Builds the page. If the lists hold more than `count_limit` resources, an unsorted forward cursor page is built without
-    /// examining the resources before it or far after it.
+    /// Builds the page. If the lists hold more than `count_limit` resources, an unsorted forward cursor page is built
+    /// without examining the resources before it or far after it.
     pub(super) fn build_page(
         self,
         lists: &[&ResourceList],

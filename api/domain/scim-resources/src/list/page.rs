@@ -73,8 +73,8 @@ impl ListPage {
     }
 }
 
-/// Returns the index range of a page in a list of `total` entries. `count_before` counts the entries that precede a position,
-/// optionally including the position itself.
+/// Returns the index range of a page in a list of `total` entries. `count_before` counts the entries that precede a
+/// position, optionally including the position itself.
 pub(super) fn page_range(
     total: usize,
     page: &Pagination,

@@ -33,7 +33,7 @@ impl ResourceRecord {
     /// Renders the record as a SCIM resource.
     ///
     /// # Errors
-    /// Inner: when it has too many members or groups for this response. Outer: when storage fails.
+    /// Inner error: when it has too many members or groups for this response. Outer error: when storage fails.
     pub fn render(&self, renderer: &Renderer<'_>) -> Result<Result<RenderedResource, TooManyMembersError>, AbortError> {
         match self {
             Self::User(stored) => renderer.render_user(stored),

@@ -14,7 +14,7 @@ impl Renderer<'_> {
     /// Renders a group, before the projection is applied.
     ///
     /// # Errors
-    /// Inner: when its members were requested and there are too many. Outer: when storage fails.
+    /// Inner error: when its members were requested and there are too many. Outer error: when storage fails.
     pub(crate) fn render_group(
         &self,
         stored: &StoredRecord<Groups>,

@@ -20,7 +20,7 @@ impl Renderer<'_> {
     /// Renders a user, before the projection is applied.
     ///
     /// # Errors
-    /// Inner: when the user has too many groups for this response. Outer: when storage fails.
+    /// Inner error: when the user has too many groups for this response. Outer error: when storage fails.
     pub(crate) fn render_user(
         &self,
         stored: &StoredRecord<Users>,

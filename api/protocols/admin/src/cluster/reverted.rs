@@ -19,7 +19,7 @@ struct RevertedRestrictionView {
     realm: Option<String>,
     /// The kind of record that was changed.
     table: String,
-    /// The id of the user whose access was narrowed; absent if the change is not about one user.
+    /// The ID of the user whose access was narrowed; absent if the change is not about one user.
     #[serde(skip_serializing_if = "Option::is_none")]
     user: Option<String>,
     /// Absent if the user no longer exists.

@@ -286,8 +286,9 @@ impl MemberCall {
         found.await.map_err(|error| self.map_store_error(error))?.ok_or(UnavailableError::STARTING)?
     }
 
-    /// Applies `map_record` to each record of a table and collects the results: see [`woad_http::walk`]. More than
-    /// [`MAX_SCANNED_RECORDS`] records result in an error, in which `too_many` names the records and what to request instead.
+    /// Applies `map_record` to each record of a table and collects the results: see [`woad_http::scan_table`]. More
+    /// than [`MAX_SCANNED_RECORDS`] records result in an error, in which `too_many` names the records and what to
+    /// request instead.
     ///
     /// # Errors
     /// As [`Self::view`].

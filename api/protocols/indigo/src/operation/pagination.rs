@@ -28,7 +28,8 @@ pub(crate) struct PageRange {
 }
 
 impl PageRange {
-    /// Parses the paging parameters, clamping values that are out of range. Without `count`, the page size is `default_count`.
+    /// Parses the paging parameters, clamping values that are out of range. Without `count`, the page size is
+    /// `default_count`.
     ///
     /// # Errors
     /// When a parameter is not a number.
@@ -175,7 +176,8 @@ pub(crate) fn load_each<I, T>(
 }
 
 impl MemberCall {
-    /// Returns a page of the users or groups that `find` selects from the in-memory listings, each rendered by `render`.
+    /// Returns a page of the users or groups that `find` selects from the in-memory listings, each rendered by
+    /// `render`.
     ///
     /// # Errors
     /// As [`Self::view`].

@@ -1,5 +1,5 @@
 //! `/iam/api/access-tokens`. Access tokens are not stored, so the list is always empty, but a token can be revoked by
-//! its id.
+//! its ID.
 
 use axum::Json;
 use woad_http::IamError;

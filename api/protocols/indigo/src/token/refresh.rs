@@ -30,7 +30,7 @@ pub(super) fn operations(all: OperationTable) -> OperationTable {
     .with(&Operation::delete(ITEM_PATH, "Revokes a refresh token and the access tokens of its grant"), revoke)
 }
 
-/// Returns the grant ids of all refresh tokens, filtered by the `userId` and `clientId` parameters if present.
+/// Returns the grant IDs of all refresh tokens, filtered by the `userId` and `clientId` parameters if present.
 async fn find_grant_ids(call: &MemberCall) -> Result<Vec<GrantId>, IamError> {
     let parameter = |name| call.param(name).filter(|value| !value.is_empty());
     let (user, client) = (parameter("userId"), parameter("clientId"));

@@ -14,7 +14,7 @@ use woad_identity::user::Users;
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct RefreshTokenView {
-    /// The id of the grant, which does not change when the token is rotated.
+    /// The ID of the grant, which does not change when the token is rotated.
     id: String,
     scopes: Vec<String>,
     /// The expiry time, in milliseconds since the Unix epoch.

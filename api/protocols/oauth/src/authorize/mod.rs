@@ -191,13 +191,13 @@ fn evaluate(
         Some(hash) => session::validate(tx, &realm.key, hash)?.ok(),
         None => None,
     };
-    let arrival = AuthorizeContext {
+    let context = AuthorizeContext {
         request: &resolved.request,
         session: session.as_ref(),
         login_after_ms: resolved.login_after_ms,
     };
     let caller = call.page.caller(session.as_ref());
-    let next = match authorize::approve(tx, &realm, &arrival, ConsentSource::Existing, seed, &caller)? {
+    let next = match authorize::approve(tx, &realm, &context, ConsentSource::Existing, seed, &caller)? {
         TxDecision::Commit(Ok(url)) => {
             if let Some(session) = &session {
                 // It does not matter whether `touch` wrote anything: the code is written, so the transaction commits

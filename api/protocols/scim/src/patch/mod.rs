@@ -1,4 +1,4 @@
-//! PATCH (RFC 7644 §3.5.2): parses a body into [`UnknownOp`]s and applies them to a resource atomically.
+//! PATCH (RFC 7644 §3.5.2): parses a body into [`PatchOperation`]s and applies them to a resource atomically.
 
 mod apply;
 mod operation;

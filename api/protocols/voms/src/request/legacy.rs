@@ -34,7 +34,7 @@ pub(super) fn parse(document: &[u8]) -> Result<AttributeRequest, RequestParseErr
     Ok(request)
 }
 
-/// Applies a `apply_command` element. `A` requests all attributes, `N` lists them, `G/vo/group` requests a group,
+/// Applies a `command` element. `A` requests all attributes, `N` lists them, `G/vo/group` requests a group,
 /// `B/vo/group:role` a role in a group, and `Rrole` a role in any group. One element may hold several commands,
 /// separated by commas.
 fn apply_command(request: &mut AttributeRequest, text: &str) -> Result<(), String> {

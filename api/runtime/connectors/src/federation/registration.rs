@@ -18,7 +18,7 @@ use woad_identity::{Caller, ClientId};
 use woad_identity_sources::federation::{EntityStatement, RELYING_PARTY_ENTITY_TYPE};
 use woad_outgoing::RequestPurpose;
 
-use super::resolver::{EntityRequirements, ResolvedEntity, TrustChainResolver};
+use super::trust_chain_resolver::{EntityRequirements, ResolvedEntity, TrustChainResolver};
 
 /// The reason that an entity could not be registered as a client.
 #[derive(Debug, thiserror::Error)]

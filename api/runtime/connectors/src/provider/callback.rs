@@ -99,8 +99,8 @@ pub(crate) async fn process_identity(
     }
 }
 
-/// Redeems the code of a callback that has been [checked](UpstreamLoginState::validate_callback) against its login state, and stores the
-/// attributes that the provider returns.
+/// Redeems the code of a callback that has been [checked](UpstreamLoginState::validate_callback) against its login
+/// state, and stores the attributes that the provider returns.
 ///
 /// # Errors
 /// See [`UpstreamLoginError`].

@@ -7,7 +7,8 @@ use rustls::pki_types::CertificateDer;
 use super::validator::ClientCertError;
 
 /// The certificates that a client presented, leaf first. The client has only proved possession of the leaf's key:
-/// [`Services::verify_client_certificate`](crate::Services::verify_client_certificate) must be called to establish its identity.
+/// [`Services::verify_client_certificate`](crate::Services::verify_client_certificate) must be called to establish its
+/// identity.
 #[derive(Clone, Debug, Default)]
 pub struct ClientCertChain(Option<Result<Arc<[CertificateDer<'static>]>, ClientCertError>>);
 

@@ -18,7 +18,7 @@ pub enum ClientCertError {
     /// The certificate forwarded by a proxy cannot be parsed.
     #[error("cannot parse the certificate that a proxy sent in X-SSL-Client-Cert: {0}")]
     InvalidForwarded(&'static str),
-    /// The certificate failed validation: see [`Rejected`].
+    /// The certificate failed validation: see [`CertificateValidationError`].
     #[error(transparent)]
     Rejected(#[from] CertificateValidationError),
 }

@@ -20,8 +20,8 @@ use crate::route::{RequirementKind, RouteRequirement};
 use crate::services::Services;
 use crate::session_cookie;
 
-/// A browser's request for a page. A posted form may come from another site: use [`CsrfCheckedCall`] for forms that change
-/// state.
+/// A browser's request for a page. A posted form may come from another site: use [`CsrfCheckedCall`] for forms that
+/// change state.
 pub struct PageCall {
     /// The request context.
     pub context: RequestContext,
@@ -34,7 +34,7 @@ pub struct PageCall {
     /// The posted form. It is empty for methods other than `POST`.
     pub form: Form,
     /// The hash of the session token, if the request has one that passes the [`SessionCheck`](crate::SessionCheck).
-    /// Only [`woad_identity::session::live`] determines whether the session is valid.
+    /// Only [`woad_identity::session::validate`] determines whether the session is valid.
     pub session: Option<TokenHash>,
     /// The hash of the session token without that check, used to terminate the session.
     pub presented_session: Option<TokenHash>,
@@ -141,7 +141,8 @@ impl<S: AsRef<Services> + Sync> RouteRequirement<S> for PageCall {
     }
 }
 
-/// A request for a page that needs no valid session, and so waits for no identity source. Its `session` is always `None`.
+/// A request for a page that needs no valid session, and so waits for no identity source. Its `session` is always
+/// `None`.
 pub struct SessionlessCall(pub PageCall);
 
 impl<S: AsRef<Services> + Sync> RouteRequirement<S> for SessionlessCall {

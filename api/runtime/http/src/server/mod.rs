@@ -64,9 +64,9 @@ const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 /// Minimum interval between log lines about accept failures.
 const ACCEPT_LOG_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Serves connections until `shutdown` resolves, then stops accepting, waits at most [`ListenerConfig::drain_timeout`] for requests in
-/// flight, and returns. Connections on a TLS listener use HTTP/2 if they negotiate it. Without TLS, only HTTP/1.1 is
-/// supported.
+/// Serves connections until `shutdown` resolves, then stops accepting, waits at most [`ListenerConfig::drain_timeout`]
+/// for requests in flight, and returns. Connections on a TLS listener use HTTP/2 if they negotiate it. Without TLS,
+/// only HTTP/1.1 is supported.
 pub async fn serve(
     mut socket: ListenSocket,
     tls: Option<TlsProvider>,

@@ -7,7 +7,7 @@ use woad_ui::i18n::Lang;
 /// The maximum number of scopes listed in a sentence. The policy's page shows all of them.
 const MAX_LISTED_SCOPES: usize = 5;
 
-/// Formats a machine-readable value, such as a scope, as a `code_html` element.
+/// Formats a machine-readable value, such as a scope, as a `code` element.
 pub(super) fn code_html(text: &str) -> String {
     format!("<code dir=\"auto\">{}</code>", escape_text(text))
 }

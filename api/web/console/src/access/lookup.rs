@@ -91,7 +91,8 @@ pub(super) async fn resolve_client(
     Ok(NameMatch::Candidates(found.into_iter().take(MAX_CANDIDATES).map(|item| item.item).collect()))
 }
 
-/// Returns the error message for a name that did not resolve. `not_found_key` is the message key to use when nothing matches.
+/// Returns the error message for a name that did not resolve. `not_found_key` is the message key to use when nothing
+/// matches.
 pub(super) fn unresolved_message(lang: Lang, text: &str, choices: &[InputChoice], not_found_key: &str) -> String {
     let key = if choices.is_empty() { not_found_key } else { "rules-of-access-mean" };
     lang.with(key, "text", to_single_line(text, 80))

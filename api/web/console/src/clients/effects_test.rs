@@ -104,9 +104,9 @@ impl ClientProbe<'_> {
         let seed = CodeSeed { code: self.unique_bytes(), grant: self.unique_bytes() };
         let url = self.fixture.run_operation(|tx| {
             let live = self.live_session(tx);
-            let arrival = AuthorizeContext { request: &request, session: Some(&live), login_after_ms: None };
+            let context = AuthorizeContext { request: &request, session: Some(&live), login_after_ms: None };
             let consented = approval.as_ref().map_or(ConsentSource::Existing, ConsentSource::JustGiven);
-            authorize::approve(tx, &realm, &arrival, consented, &seed, &Caller::session(&live, None, "r"))
+            authorize::approve(tx, &realm, &context, consented, &seed, &Caller::session(&live, None, "r"))
         });
         let url = Url::parse(url.as_str()).unwrap();
         let code = url.query_pairs().find(|(name, _)| name == "code").map(|(_, code)| code.into_owned());

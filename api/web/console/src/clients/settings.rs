@@ -49,8 +49,8 @@ impl SettingsSection {
         }
     }
 
-    /// Returns the section's primary and collapsed settings. `can_preapprove` is whether the caller may approve a client on
-    /// behalf of the organisation.
+    /// Returns the section's primary and collapsed settings. `can_preapprove` is whether the caller may approve a
+    /// client on behalf of the organisation.
     pub(super) fn settings(
         self,
         profile: JwtProfile,

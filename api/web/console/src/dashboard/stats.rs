@@ -22,8 +22,8 @@ pub(super) struct StatView {
     pub(super) points: String,
 }
 
-/// Builds the statistics that the caller may see; empty if nothing has been counted yet. `user_count` is the total number
-/// of users.
+/// Builds the statistics that the caller may see; empty if nothing has been counted yet. `user_count` is the total
+/// number of users.
 pub(super) fn build(lang: Lang, usage: &UsageStats, user_count: Option<usize>) -> Vec<StatView> {
     let UsageStats { sign_ins, users: signed_in, tokens } = usage;
     let all = [("overview-sign-ins", sign_ins), ("overview-signed-in", signed_in), ("overview-tokens", tokens)];

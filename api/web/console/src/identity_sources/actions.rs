@@ -25,8 +25,8 @@ use crate::referrers::DeletionNotice;
 const ACTION: &str = "act";
 const KEY: &str = "key";
 
-/// Shows a confirmation page with a title, a description of the effect and a button label. `confirmation` is the value that the
-/// user confirms.
+/// Shows a confirmation page with a title, a description of the effect and a button label. `confirmation` is the value
+/// that the user confirms.
 async fn confirm(
     visitor: &AuthenticatedRequest,
     source: &SourceView,

@@ -113,8 +113,8 @@ pub(crate) fn checkbox_input(lang: Lang, id: &str, texts: [&str; 2], is_checked:
     FormInput { typed: InputKind::Checkbox, ..optional_input(lang, id, texts, if is_checked { "true" } else { "" }) }
 }
 
-/// Shows a confirmation page before a deletion, which submits the same form again. `confirmation` is the value that the user
-/// confirms.
+/// Shows a confirmation page before a deletion, which submits the same form again. `confirmation` is the value that the
+/// user confirms.
 pub(crate) async fn confirm(
     visitor: &AuthenticatedRequest,
     (nav, action, back): (MenuSection, &str, String),

@@ -16,7 +16,7 @@ pub(crate) struct ActionButton {
 }
 
 impl ActionButton {
-    /// Creates a button that applies the action `action` to the object `name`.
+    /// Creates a button that applies `action` to the object `name`.
     pub(crate) fn new(label: String, action: &str, name: &str) -> Self {
         Self { text: label, unseen: String::new(), fields: vec![("act", action.to_owned()), ("name", name.to_owned())] }
     }

@@ -151,8 +151,8 @@ fn display_cell(lang: Lang, table: &ReportTable, row: &[Value], column: &str) ->
 /// Builds the last cell of a row.
 type ButtonCellFn<'a> = &'a dyn Fn(&[Value]) -> TableCell;
 
-/// Builds a report's table, preceded by its row count and a warning if it is partial. `hidden_columns` lists the columns to
-/// omit; `button_cell` adds a cell with buttons to each row.
+/// Builds a report's table, preceded by its row count and a warning if it is partial. `hidden_columns` lists the
+/// columns to omit; `button_cell` adds a cell with buttons to each row.
 pub(crate) fn render_table(
     lang: Lang,
     data: &ReportTable,

@@ -21,9 +21,9 @@ use woad_ui::pagination::{self, Pagination};
 use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::{page, urls};
 
-use super::bulk_action::BulkActionKind;
+use super::bulk::{self, BulkActionKind};
 use super::filter::{UserCategory, UserFilter};
-use super::{bulk_confirm, export, roles};
+use super::{export, roles};
 
 /// The sort orders: name in the query string, field, whether it is reversed, and the message key for the label.
 const ORDERS: [(&str, ListField, bool, &str); 3] = [
@@ -131,7 +131,7 @@ fn available_actions(lang: Lang, permissions: &UserListPermissions) -> Vec<(&'st
     ];
     all.into_iter()
         .filter(|(_, allowed)| *allowed)
-        .map(|(kind, _)| (kind.name(), lang.text(bulk_confirm::label_key(kind))))
+        .map(|(kind, _)| (kind.name(), lang.text(bulk::label_key(kind))))
         .collect()
 }
 

@@ -1,9 +1,6 @@
 //! `/people`: the user list, bulk actions, and a page for each user.
 
 mod bulk;
-mod bulk_action;
-mod bulk_confirm;
-mod bulk_run;
 mod create;
 mod detail;
 mod export;

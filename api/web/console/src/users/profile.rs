@@ -63,8 +63,8 @@ impl ExtraField {
     }
 }
 
-/// The fields that are always shown; `COLLAPSED_FIELDS` has the collapsed ones. Each comes with its form name and the message key
-/// for its label.
+/// The fields that are always shown; `COLLAPSED_FIELDS` has the collapsed ones. Each comes with its form name and the
+/// message key for its label.
 const PRIMARY_FIELDS: [(ProfileInput, &str, &str); 6] = [
     (ProfileInput::GivenName, "given", "register-given-name"),
     (ProfileInput::FamilyName, "family", "register-family-name"),

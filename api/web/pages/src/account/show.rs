@@ -76,7 +76,7 @@ pub(crate) struct AccountPageState {
     pub(crate) errors: FormErrors,
 }
 
-/// Returns the success message for the action in the `success_message` query parameter.
+/// Returns the success message for the action in the `done` query parameter.
 fn success_message(visitor: &AuthenticatedRequest) -> Option<FlashMessage> {
     let key = match visitor.query_param("done") {
         "session" => "account-done-session",

@@ -1,5 +1,5 @@
-//! The registration form, as `templates/registration_form.html` renders it. Public registration and invitations use the same
-//! form.
+//! The registration form, as `templates/registration_form.html` renders it. Public registration and invitations use the
+//! same form.
 
 use askama::filters::Safe;
 use raft_store_core::{AbortError, Read};

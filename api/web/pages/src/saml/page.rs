@@ -37,9 +37,9 @@ pub(crate) async fn render_rejection(
     message::render(visit, if is_malformed { StatusCode::BAD_REQUEST } else { StatusCode::FORBIDDEN }, message).await
 }
 
-/// Sends the browser to the logout URL of the party with this name, and stores `cookie_value` in a cookie until it returns.
-/// This is a page with a `Refresh` header, not a redirect, because browsers do not let our forms redirect to other
-/// sites.
+/// Sends the browser to the logout URL of the party with this name, and stores `cookie_value` in a cookie until it
+/// returns. This is a page with a `Refresh` header, not a redirect, because browsers do not let our forms redirect to
+/// other sites.
 pub(crate) async fn render_external_logout(
     visit: &PageRequest,
     (name, url): (&str, String),

@@ -47,7 +47,7 @@ pub(crate) struct ConfigFilesArgs {
 #[derive(Args)]
 pub(crate) struct PlanConfigArgs {
     #[command(flatten)]
-    of: ConfigFilesArgs,
+    config_files: ConfigFilesArgs,
     /// Check each step separately, for a change that is too large to simulate. Applying it can then stop halfway.
     #[arg(long)]
     no_simulation: bool,
@@ -115,7 +115,7 @@ pub(crate) async fn run(operator: &OperatorContext, command: AsCodeCommand) -> R
             };
         }
         AsCodeCommand::Plan(args) | AsCodeCommand::Apply(ApplyConfigArgs { planning: args, .. }) => {
-            (&args.of, !args.no_simulation)
+            (&args.config_files, !args.no_simulation)
         }
         AsCodeCommand::Drift(target) => (target, false),
     };

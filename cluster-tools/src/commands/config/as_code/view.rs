@@ -86,7 +86,7 @@ pub(super) fn render_plan(steps: &[PlanStep], warnings: &[String], id: &str) -> 
 }
 
 pub(super) fn render_drift(steps: &[PlanStep]) -> String {
-    // Only `render_plan` finds out whether another step removes the cause of a rejection.
+    // Only `plan` finds out whether another step removes the cause of a rejection.
     let describe = |item: &PlanStep| {
         render_step(&PlanStep { refusal: item.refusal.clone().filter(|rejection| !rejection.may_pass), ..item.clone() })
     };

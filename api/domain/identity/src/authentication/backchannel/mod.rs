@@ -4,7 +4,7 @@
 //! session's `sid`. The record outlives the session: a client keeps its user signed in for hours after Woad's session
 //! has timed out, and "sign out everywhere" has to reach it then too. Terminating sessions only marks entries, so that
 //! it remains one small write. A job moves marked entries into the [outbox](crate::outbox), and each delivery attempt
-//! signs a fresh logout token with [`logout_token`].
+//! signs a fresh logout token with [`sign_logout_token`].
 
 mod logout_token;
 mod notify;

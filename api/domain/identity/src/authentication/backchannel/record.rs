@@ -19,7 +19,7 @@ pub struct SessionParticipant {
     /// The session's own `sid`.
     #[prost(string, tag = "1")]
     pub sid: String,
-    /// The client's id.
+    /// The client's ID.
     #[prost(string, tag = "2")]
     pub client: String,
     /// When the entry expires, cluster time in ms.
@@ -102,7 +102,7 @@ pub(crate) fn put(
     if entries.is_empty() {
         tx.delete::<SessionClients>(key)?;
     } else {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<SessionClients>(key.clone(), SessionParticipants { all: entries })?;
     }
     Ok(())

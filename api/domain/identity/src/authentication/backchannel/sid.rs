@@ -1,4 +1,5 @@
-//! Session ids by sector. With a shared `sid`, clients could match users despite pairwise subjects (OpenID Connect Core §8).
+//! Session IDs by sector. With a shared `sid`, clients could match users despite pairwise subjects (OpenID Connect Core
+//! §8).
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 

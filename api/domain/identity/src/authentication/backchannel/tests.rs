@@ -26,7 +26,7 @@ fn setup() -> FlowFixture {
     flow
 }
 
-/// Signs in to `web`, and returns the `sign_in_for_sid` of its ID token.
+/// Signs in to `web`, and returns the `sid` of its ID token.
 fn sign_in_for_sid(flow: &FlowFixture) -> String {
     let (permit, realm) = (flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap().permit, flow.fixture.realm());
     let client = flow.authenticate_client("web");
@@ -39,7 +39,7 @@ fn sign_in_for_sid(flow: &FlowFixture) -> String {
         .to_owned()
 }
 
-/// Runs the notification job and returns all messages, sorted by client and `sign_in_for_sid`.
+/// Runs the notification job and returns all messages, sorted by client and `sid`.
 fn enqueue_and_list_messages(flow: &FlowFixture) -> Vec<LogoutContent> {
     let store = &flow.fixture.store;
     while let Some(key) = store.with_view(|view| list_due(view, 1)).unwrap().pop() {

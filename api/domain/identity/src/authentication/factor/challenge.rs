@@ -40,7 +40,7 @@ impl Table for UsedChallenges {
     }
 }
 
-/// Derives an id for a browser that does not reveal the hash under which its sign-in is stored.
+/// Derives an ID for a browser that does not reveal the hash under which its sign-in is stored.
 fn browser_id(browser: &TokenHash) -> TokenHash {
     TokenHash::digest(browser.as_bytes())
 }
@@ -78,7 +78,7 @@ pub(super) fn consume(tx: &mut Tx<'_>, realm: &RealmId, browser: &TokenHash, tex
     }
     // Twice the lifetime, so that no transaction that began in time is applied after the record has expired.
     let row = UsedChallenge { expires_ms: verified.issued_ms.saturating_add(2 * LIFETIME_MS) };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<UsedChallenges>(key, row)?;
     Ok(true)
 }

@@ -1,4 +1,4 @@
-//! Finds the user of a passkey's credential id, which must not be registered twice (Web Authentication Level 3, §7.1).
+//! Finds the user of a passkey's credential ID, which must not be registered twice (Web Authentication Level 3, §7.1).
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, ClusterLevel, Index, IndexId, Read};
@@ -7,7 +7,7 @@ use super::record::{SecondFactors, UserFactors};
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 
-/// An index of factors by a hash of each credential id. It is not unique, because release 0.3 accepted duplicates.
+/// An index of factors by a hash of each credential ID. It is not unique, because release 0.3 accepted duplicates.
 #[derive(Clone, Copy, Debug)]
 pub struct FactorsByCredential;
 
@@ -27,7 +27,7 @@ impl Index for FactorsByCredential {
     }
 }
 
-/// Returns whether any user has this credential id; always `false` until the index is filled. Sign-in finds the user by
+/// Returns whether any user has this credential ID; always `false` until the index is filled. Sign-in finds the user by
 /// the user handle, so a duplicate gives no access to another account.
 pub(super) fn is_registered(read: &impl Read, realm: &RealmId, credential: &[u8]) -> Result<bool, AbortError> {
     match read.unguarded().scan_index::<FactorsByCredential>(&index_key(realm, credential)) {

@@ -1,4 +1,5 @@
-//! Second factors: an authenticator app (RFC 6238), passkeys (Web Authentication), and recovery codes for when both are lost.
+//! Second factors: an authenticator app (RFC 6238), passkeys (Web Authentication), and recovery codes for when both are
+//! lost.
 //!
 //! A user who has a factor is asked for it at every sign-in. [`is_required`] and the client's record determine who must
 //! have one. Factors are verified and added in steps of a [pending sign-in](crate::pending). Each code and each

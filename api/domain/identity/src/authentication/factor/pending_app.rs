@@ -68,7 +68,7 @@ pub(crate) fn store_pending_secret(
 ) -> Result<(), AbortError> {
     let SealedValue(seed) = tx.seal::<PendingAuthenticatorApps>(&key, &seed.0)?;
     let row = PendingAuthenticatorApp { seed, expires_ms: tx.now().plus_ms(LIFETIME_MS).0 };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<PendingAuthenticatorApps>(key, row)?;
     Ok(())
 }

@@ -47,7 +47,7 @@ pub struct AuthenticatorApp {
 /// A passkey or security key.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Passkey {
-    /// The credential id.
+    /// The credential ID.
     #[prost(bytes = "vec", tag = "1")]
     pub id: Vec<u8>,
     /// The public key, as a COSE key.
@@ -139,7 +139,7 @@ pub(super) fn put(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, factors: UserF
     if factors.is_empty() {
         tx.delete::<SecondFactors>(&key)?;
     } else {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<SecondFactors>(key, factors)?;
     }
     Ok(())

@@ -1,5 +1,5 @@
 //! Self-service management of second factors by a signed-in user. In a browser, users add a factor through
-//! [`pending::step_up`](crate::pending::step_up). The functions for authenticator apps here serve INDIGO IAM's API.
+//! [`pending::step_up`](crate::pending::step_up()). The functions for authenticator apps here serve INDIGO IAM's API.
 
 use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
@@ -23,7 +23,7 @@ use crate::{TxResult, reject};
 pub enum FactorSelector {
     /// The user's authenticator app.
     App,
-    /// The passkey with this credential id.
+    /// The passkey with this credential ID.
     Passkey(Vec<u8>),
 }
 
@@ -214,8 +214,8 @@ pub fn begin_app_setup(
     Ok(TxDecision::Commit(Ok(owner.user.row.user_name)))
 }
 
-/// Adds the app that [`begin_app_setup`] began to set up. It comes without recovery codes, because the API cannot return
-/// them.
+/// Adds the app that [`begin_app_setup`] began to set up. It comes without recovery codes, because the API cannot
+/// return them.
 ///
 /// # Errors
 /// Inner error: see [`ChangeFactorError`].

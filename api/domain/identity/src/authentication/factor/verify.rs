@@ -148,8 +148,8 @@ fn verify_recovery_code(
 }
 
 /// Verifies the response of one of the user's passkeys to a challenge of the browser with this token, and returns the
-/// authentication methods that it proves. `passwordless` is `true` if no other credential was verified. Nothing is written on
-/// error.
+/// authentication methods that it proves. `passwordless` is `true` if no other credential was verified. Nothing is
+/// written on error.
 pub(crate) fn verify_passkey(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

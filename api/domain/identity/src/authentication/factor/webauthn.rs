@@ -11,7 +11,7 @@ use super::record::Passkey;
 use super::relying_party::RelyingParty;
 use crate::ids::UserId;
 
-/// Maximum length of a credential id in bytes (§7.1).
+/// Maximum length of a credential ID in bytes (§7.1).
 const MAX_CREDENTIAL_ID_LEN: usize = 1023;
 /// Maximum length of a key in bytes: an RSA key of 8192 bits with its labels.
 const MAX_KEY_LEN: usize = 1100;
@@ -37,7 +37,7 @@ pub struct Attestation {
 /// A browser's response after a passkey has signed a challenge.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Assertion {
-    /// The credential id.
+    /// The credential ID.
     pub id: Vec<u8>,
     /// `clientDataJSON`.
     pub client_data: Vec<u8>,
@@ -45,7 +45,7 @@ pub struct Assertion {
     pub authenticator_data: Vec<u8>,
     /// The signature over the authenticator data and the hash of the client data.
     pub signature: Vec<u8>,
-    /// `userHandle`: the id of the passkey's user; empty if the authenticator does not store it.
+    /// `userHandle`: the ID of the passkey's user; empty if the authenticator does not store it.
     pub user_handle: Vec<u8>,
 }
 
@@ -138,7 +138,7 @@ fn read_cbor_value(bytes: &[u8]) -> Option<(Value, &[u8])> {
     Some((value, bytes.get(..bytes.len() - rest.len())?))
 }
 
-/// Parses the credential id and the key that follow the counter (§6.5.1). Extensions may follow them.
+/// Parses the credential ID and the key that follow the counter (§6.5.1). Extensions may follow them.
 fn parse_credential(data: &[u8]) -> Option<(&[u8], &[u8])> {
     let (_aaguid, rest) = data.split_first_chunk::<16>()?;
     let (length, rest) = rest.split_first_chunk::<2>()?;
@@ -171,7 +171,7 @@ impl Attestation {
 }
 
 impl Assertion {
-    /// Returns the user id from the user handle, unverified. Passkeys that were created for Keycloak hold the id as
+    /// Returns the user ID from the user handle, unverified. Passkeys that were created for Keycloak hold the ID as
     /// text.
     pub(crate) fn user_id(&self) -> Option<UserId> {
         let bytes = <[u8; 16]>::try_from(self.user_handle.as_slice()).ok().map(UserId);

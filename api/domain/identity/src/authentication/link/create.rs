@@ -88,7 +88,7 @@ pub fn create(
         kind: kind.stored(),
         created_ms: tx.now().0,
         expires_ms: expires.0,
-        born_revision: tx.revision().0,
+        created_revision: tx.revision().0,
         mailbox_digest: match kind {
             LinkKind::NewAccount | LinkKind::ForgottenPassword => {
                 account.row.primary_email().map_or_else(Vec::new, |email| mailbox::digest(&email.value))

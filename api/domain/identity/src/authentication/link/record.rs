@@ -65,7 +65,7 @@ impl LinkKind {
 /// The record of a one-time link. It is deleted when the link is used.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct OneTimeLink {
-    /// The id of the user whose password the link sets.
+    /// The ID of the user whose password the link sets.
     #[prost(bytes = "vec", tag = "1")]
     pub user: Vec<u8>,
     /// A [`LinkKind`].
@@ -79,7 +79,7 @@ pub struct OneTimeLink {
     pub expires_ms: u64,
     /// The revision of the state at which the link was created. A later "not before" marker invalidates the link.
     #[prost(uint64, tag = "5")]
-    pub born_revision: u64,
+    pub created_revision: u64,
     /// The digest of the mailbox to which the link was sent; empty if it was not emailed. The link verifies that
     /// address, and is valid only while the account has it.
     #[prost(bytes = "vec", tag = "6")]
@@ -90,7 +90,7 @@ impl OneTimeLink {
     /// Returns the user whose password the link sets.
     ///
     /// # Errors
-    /// When the record holds no valid id.
+    /// When the record holds no valid ID.
     pub fn user(&self) -> Result<UserId, AbortError> {
         <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| AbortError::corrupt("link user"))
     }

@@ -42,10 +42,10 @@ pub fn validate(
         return Ok(Err(InvalidLinkError));
     };
     let id = row.user()?;
-    if !restore::is_revision_retained(read, Revision(row.born_revision))? {
+    if !restore::is_revision_retained(read, Revision(row.created_revision))? {
         return Ok(Err(InvalidLinkError));
     }
-    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| Revision(row.born_revision) < at);
+    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| Revision(row.created_revision) < at);
     if is_revoked(read.marker::<RealmNotBefore>(realm)?)
         || is_revoked(read.marker::<UserNotBefore>(&(realm.clone(), id))?)
     {

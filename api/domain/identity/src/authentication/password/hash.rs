@@ -134,8 +134,8 @@ pub fn is_same(left: &str, other: &str) -> bool {
 /// Hashes a password. Takes tens of milliseconds and the memory of `params`: run it on the bounded pool.
 ///
 /// # Errors
-/// [`PasswordError::TooLong`] or [`PasswordError::InvalidCharacter`]; [`PasswordError::HashingFailed`] if the memory cannot be
-/// allocated.
+/// [`PasswordError::TooLong`] or [`PasswordError::InvalidCharacter`]; [`PasswordError::HashingFailed`] if the memory
+/// cannot be allocated.
 pub fn hash_in(
     memory: &mut HashMemory,
     params: HashParams,

@@ -107,7 +107,7 @@ pub(crate) fn put_with(
 ) -> Result<(), AbortError> {
     let key = (realm.clone(), user);
     let SealedValue(hash) = tx.seal::<Passwords>(&key, hash.reveal().as_bytes())?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Passwords>(key, PasswordRecord { hash, changed_ms, temporary })?;
     Ok(())
 }

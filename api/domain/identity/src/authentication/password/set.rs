@@ -63,7 +63,7 @@ fn check_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Result<
 }
 
 /// Sets a user's password. Revokes all of the user's sessions, refresh families and tokens, on every replica once this
-/// is committed. Users change their own password with [`signin::change_password`](crate::signin::change_password).
+/// is committed. Users change their own password with [`signin::change_password`](crate::signin::change_password()).
 ///
 /// # Errors
 /// Inner error: see [`SetPasswordError`].

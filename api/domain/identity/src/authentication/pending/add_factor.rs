@@ -25,7 +25,7 @@ use crate::{TxResult, reject};
 pub enum NewFactor<'a> {
     /// The authenticator app that has the secret from [`get_or_store_app_secret`], confirmed by one of its codes.
     App(&'a str),
-    /// A passkey that was created for a [challenge](factor::challenge) of this sign-in.
+    /// A passkey that was created for a [challenge](factor::issue_challenge) of this sign-in.
     Passkey(&'a NewPasskey),
 }
 
@@ -104,7 +104,7 @@ pub fn create_email_secret(
 /// Records that the emailed link was opened. The sign-in continues under `next`, the hash of a fresh token.
 ///
 /// # Errors
-/// Inner error: [`InvalidSignIn`], also when the link belongs to another sign-in.
+/// Inner error: [`InvalidPendingSignInError`], also when the link belongs to another sign-in.
 pub fn confirm_email(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -139,7 +139,7 @@ pub fn confirm_email(
 /// secret on every node, whatever codes are entered.
 ///
 /// # Errors
-/// Inner error: [`InvalidSignIn`].
+/// Inner error: [`InvalidPendingSignInError`].
 pub fn get_or_store_app_secret(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

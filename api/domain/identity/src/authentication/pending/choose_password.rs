@@ -36,12 +36,12 @@ pub fn load_temporary_password(
     }
 }
 
-/// Sets the password that the user chose, and revokes the same access as [`password::set`]. The sign-in continues under
-/// `next`, the hash of a fresh token.
+/// Sets the password that the user chose, and revokes the same access as [`password::set()`]. The sign-in continues
+/// under `next`, the hash of a fresh token.
 ///
 /// # Errors
-/// Inner error: [`InvalidPendingSignInError`], also when the temporary password has changed in the meantime. Nothing is written in that
-/// case.
+/// Inner error: [`InvalidPendingSignInError`], also when the temporary password has changed in the meantime. Nothing is
+/// written in that case.
 pub fn choose_password(
     tx: &mut Tx<'_>,
     realm: &RealmId,

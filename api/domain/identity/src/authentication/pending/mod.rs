@@ -2,7 +2,7 @@
 //!
 //! A pending sign-in is stored under the hash of a fresh token, which the browser holds in a cookie. It permits only
 //! the required actions. Each step issues a new token, and the sign-in expires ten minutes after the last step. One is
-//! created only if an action is required: for all other users, [`signin::complete`](crate::signin::complete) creates
+//! created only if an action is required: for all other users, [`signin::complete`](crate::signin::complete()) creates
 //! the session immediately.
 //!
 //! Anything that revokes a user's access also invalidates their pending sign-ins.

@@ -12,7 +12,7 @@ use crate::tables;
 /// that its revision shows when that step was completed.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct PendingSignIn {
-    /// The user's id.
+    /// The user's ID.
     #[prost(bytes = "vec", tag = "1")]
     pub user: Vec<u8>,
     /// When the sign-in expires, cluster time in ms.
@@ -27,7 +27,7 @@ pub struct PendingSignIn {
     /// A [`SignInPurpose`].
     #[prost(int32, tag = "5")]
     pub purpose: i32,
-    /// The hash of the session that the sign-in [steps up from](super::step_up) and cannot outlive; empty if there is
+    /// The hash of the session that the sign-in [steps up from](super::step_up()) and cannot outlive; empty if there is
     /// none.
     #[prost(bytes = "vec", tag = "6")]
     pub session: Vec<u8>,
@@ -77,10 +77,10 @@ impl PendingSignIn {
         self.evidence.iter().map(AuthenticationEvidence::amr).collect()
     }
 
-    /// Returns the user's id.
+    /// Returns the user's ID.
     ///
     /// # Errors
-    /// When the record holds no valid id.
+    /// When the record holds no valid ID.
     pub fn user(&self) -> Result<UserId, AbortError> {
         <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| AbortError::corrupt("pending sign-in"))
     }
@@ -106,7 +106,7 @@ impl Table for PendingSignIns {
 /// Stores a pending sign-in under the hash of a fresh token, with the full timeout for its next step.
 pub(crate) fn create(tx: &mut Tx<'_>, realm: &RealmId, token: TokenHash, row: PendingSignIn) -> Result<(), AbortError> {
     let row = PendingSignIn { expires_ms: tx.now().plus_ms(STEP_TIMEOUT_MS).0, ..row };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<PendingSignIns>((realm.clone(), token), row)?;
     Ok(())
 }

@@ -22,8 +22,8 @@ pub enum SignAupStepError {
     SigningFailed(#[from] SignAupError),
 }
 
-/// Signs the AUP version that took effect at `shown_version_ms` (see [`Terms::since_ms`](aup::AupTerms::since_ms)). The sign-in
-/// continues under `next`, the hash of a fresh token.
+/// Signs the AUP version that took effect at `shown_version_ms` (see [`AupTerms::since_ms`](aup::AupTerms::since_ms)).
+/// The sign-in continues under `next`, the hash of a fresh token.
 ///
 /// # Errors
 /// Inner error: see [`SignAupStepError`]. Nothing is written in that case.

@@ -17,7 +17,7 @@ use crate::{TxResult, reject};
 pub enum PresentedFactor<'a> {
     /// A code from the user's app or a recovery code, as entered.
     Code(&'a str),
-    /// A passkey's response to a [challenge](factor::challenge) of this sign-in.
+    /// A passkey's response to a [challenge](factor::issue_challenge) of this sign-in.
     Passkey(&'a Assertion),
 }
 

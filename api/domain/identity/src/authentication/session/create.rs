@@ -31,8 +31,8 @@ pub struct SessionParams {
     pub user_agent: String,
 }
 
-/// Creates a session for a user who has authenticated with the methods in `params` just now, and before that as `earlier`
-/// records. The browser's previous session is terminated.
+/// Creates a session for a user who has authenticated with the methods in `params` just now, and before that as
+/// `earlier` records. The browser's previous session is terminated.
 pub(crate) fn create(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -63,7 +63,7 @@ pub(crate) fn create(
         last_seen_ms: now.0,
         idle_end_ms: now.plus_ms(u64::from(realm.row.session_idle_seconds) * 1000).0,
         absolute_end_ms: now.plus_ms(u64::from(realm.row.session_absolute_seconds) * 1000).0,
-        born_revision: tx.revision().0,
+        created_revision: tx.revision().0,
         address: params.ip.map(|address| address.to_string()).unwrap_or_default(),
         user_agent: sanitise_user_agent(&params.user_agent),
         inherited_sid,
@@ -73,7 +73,7 @@ pub(crate) fn create(
     let fresh = params.amr.iter().map(|amr| AuthenticationEvidence::new(*amr, now));
     row.set_evidence(earlier.iter().copied().chain(fresh).collect());
     super::saml_idp::index_session(tx, &realm.key, &row)?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Sessions>((realm.key.clone(), params.hash), row.clone())?;
     LiveSession::new(params.hash, row, user)
 }

@@ -13,15 +13,15 @@ use crate::realm::RealmNotBefore;
 use crate::restore;
 use crate::user::UserNotBefore;
 
-/// The length of a session's public id in bytes: too long to guess, although knowing the id gives no access.
+/// The length of a session's public ID in bytes: too long to guess, although knowing the ID gives no access.
 const ID_LEN: usize = 12;
 
-/// A session's public id: a prefix of its token's hash.
+/// A session's public ID: a prefix of its token's hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SessionId([u8; ID_LEN]);
 
 impl SessionId {
-    /// Returns the id of the session that is stored under this hash.
+    /// Returns the ID of the session that is stored under this hash.
     #[must_use]
     pub fn from_hash(hash: &TokenHash) -> Self {
         let mut out = [0; ID_LEN];
@@ -51,8 +51,8 @@ pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Ve
     let not_before = read.marker::<UserNotBefore>(&(realm.clone(), user))?.max(realm_not_before);
     let mut valid = Vec::new();
     for session in list_records(read, realm, user)? {
-        let born = Revision(session.row.born_revision);
-        if not_before.is_none_or(|at| at <= born) && restore::is_session_retained(read, born)? {
+        let created_revision = Revision(session.row.created_revision);
+        if not_before.is_none_or(|at| at <= created_revision) && restore::is_session_retained(read, created_revision)? {
             valid.push(session);
         }
     }

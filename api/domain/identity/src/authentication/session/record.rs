@@ -105,10 +105,10 @@ impl AuthenticationEvidence {
 /// A session at a SAML identity provider. Values that the provider did not send are empty.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct SamlIdpSession {
-    /// The id of the identity source.
+    /// The ID of the identity source.
     #[prost(string, tag = "1")]
     pub source: String,
-    /// The identity provider's entity id.
+    /// The identity provider's entity ID.
     #[prost(string, tag = "2")]
     pub institute: String,
     /// The user's `NameID`.
@@ -131,7 +131,7 @@ pub struct SamlIdpSession {
 /// The stored record of a browser session.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Session {
-    /// The user's id.
+    /// The user's ID.
     #[prost(bytes = "vec", tag = "1")]
     pub user: Vec<u8>,
     /// When the session began, cluster time in ms.
@@ -154,7 +154,7 @@ pub struct Session {
     pub amr: Vec<i32>,
     /// The revision of the state at which the session was created. A later "not before" marker invalidates the session.
     #[prost(uint64, tag = "8")]
-    pub born_revision: u64,
+    pub created_revision: u64,
     /// The IP address from which the session began; empty if unknown.
     #[prost(string, tag = "9")]
     pub address: String,
@@ -165,7 +165,7 @@ pub struct Session {
     #[prost(message, repeated, tag = "11")]
     pub separate: Vec<AuthenticationEvidence>,
     /// The `sid` of the session that this one replaced when its user signed in again; empty if the `sid` is the
-    /// session's own public id.
+    /// session's own public ID.
     #[prost(string, tag = "12")]
     pub inherited_sid: String,
     /// The session at the SAML identity provider where the user signed in, if any.
@@ -174,10 +174,10 @@ pub struct Session {
 }
 
 impl Session {
-    /// Returns the user's id.
+    /// Returns the user's ID.
     ///
     /// # Errors
-    /// When the record holds no valid id.
+    /// When the record holds no valid ID.
     pub fn user(&self) -> Result<UserId, AbortError> {
         <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| AbortError::corrupt("session user"))
     }

@@ -24,7 +24,7 @@ pub(crate) struct NameIdUsage {
     pub(crate) expires_ms: u64,
 }
 
-/// `NameID`s in use, by realm, the SHA-256 of the entity id and `NameID`, and user.
+/// `NameID`s in use, by realm, the SHA-256 of the entity ID and `NameID`, and user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SamlNameIds;
 
@@ -42,7 +42,7 @@ impl Table for SamlNameIds {
 }
 
 fn hash_name_id(idp: &str, name: &str) -> [u8; 32] {
-    // An entity id cannot contain a newline.
+    // An entity ID cannot contain a newline.
     digest(&SHA256, format!("{idp}\n{name}").as_bytes()).as_ref().try_into().unwrap_or_default()
 }
 
@@ -51,7 +51,7 @@ pub(super) fn index_session(tx: &mut Tx<'_>, realm: &RealmId, session: &Session)
     let Some(idp_session) = &session.institute else { return Ok(()) };
     let key = (realm.clone(), hash_name_id(&idp_session.institute, &idp_session.name), session.user()?);
     let expires_ms = tx.get::<SamlNameIds>(&key)?.map_or(0, |old| old.row.expires_ms).max(session.absolute_end_ms);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<SamlNameIds>(key, NameIdUsage { expires_ms })?;
     Ok(())
 }
@@ -68,7 +68,7 @@ pub fn set_idp_session(
     idp_session: &SamlIdpSession,
 ) -> Result<(), AbortError> {
     let (key, idp) = ((realm.clone(), *token), Some(Box::new(idp_session.clone())));
-    // Cannot fail with `Taken`: neither table has a unique index.
+    // Cannot fail with `DuplicateKeyError`: neither table has a unique index.
     if let Some(session) = tx.get::<Sessions>(&key)? {
         let row = Session { institute: idp, ..session.row };
         index_session(tx, realm, &row)?;

@@ -54,10 +54,10 @@ fn remove(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Terminates one of a user's sessions by its public id.
+/// Terminates one of a user's sessions by its public ID.
 ///
 /// # Errors
-/// Inner error: the user has no session with that id.
+/// Inner error: the user has no session with that ID.
 pub fn terminate(
     tx: &mut Tx<'_>,
     realm: &RealmId,

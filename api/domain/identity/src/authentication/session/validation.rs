@@ -36,7 +36,8 @@ pub enum InvalidSessionError {
     UserBlocked(AccessBlocker),
 }
 
-/// A valid session and its user, as read from one state. Created only by [`validate`], [`validate_ignoring_blockers`] and by signing in.
+/// A valid session and its user, as read from one state. Created only by [`validate`], [`validate_ignoring_blockers`]
+/// and by signing in.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveSession {
     hash: TokenHash,
@@ -51,7 +52,7 @@ impl LiveSession {
         Ok(Self { hash, row, user, amr })
     }
 
-    /// Returns the session's public id.
+    /// Returns the session's public ID.
     #[must_use]
     pub fn id(&self) -> SessionId {
         SessionId::from_hash(&self.hash)
@@ -96,8 +97,8 @@ impl LiveSession {
 
     /// Returns the revision of the state at which the session was created.
     #[must_use]
-    pub const fn born_revision(&self) -> Revision {
-        Revision(self.row.born_revision)
+    pub const fn created_revision(&self) -> Revision {
+        Revision(self.row.created_revision)
     }
 
     /// Returns the stored record.
@@ -126,8 +127,8 @@ pub fn validate(
     Ok(session)
 }
 
-/// Like [`validate`], but also returns a session that becomes valid again when its user is no longer blocked. Use it only
-/// to terminate the session, or to query the user's identity source.
+/// Like [`validate`], but also returns a session that becomes valid again when its user is no longer blocked. Use it
+/// only to terminate the session, or to query the user's identity source.
 ///
 /// # Errors
 /// See [`validate`].
@@ -139,10 +140,10 @@ pub fn validate_ignoring_blockers(
     let Some(StoredRecord { row, .. }) = read.get::<Sessions>(&(realm.clone(), *hash))? else {
         return Ok(Err(InvalidSessionError::NotFound));
     };
-    if !restore::is_session_retained(read, Revision(row.born_revision))? {
+    if !restore::is_session_retained(read, Revision(row.created_revision))? {
         return Ok(Err(InvalidSessionError::ClusterRestored));
     }
-    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| Revision(row.born_revision) < at);
+    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| Revision(row.created_revision) < at);
     if is_revoked(read.marker::<RealmNotBefore>(realm)?) {
         return Ok(Err(InvalidSessionError::RealmAccessRevoked));
     }
@@ -181,7 +182,7 @@ pub fn touch(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, hash: &TokenHash) ->
         idle_end_ms: tx.now().plus_ms(u64::from(realm.row.session_idle_seconds) * 1000).0,
         ..session.row
     };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Sessions>((realm.key.clone(), *hash), row)?;
     Ok(TxDecision::Commit(Ok(true)))
 }

@@ -32,8 +32,8 @@ pub struct SignInAttempt {
     pub(super) name: AttemptTarget,
     pub(super) network: Vec<u8>,
     pub(super) device: Option<DeviceId>,
-    /// Whether the account's delay did not apply, because this was one of the first [`FREE_ATTEMPTS_PER_NAME_AND_NETWORK`] attempts from its
-    /// network.
+    /// Whether the account's delay did not apply, because this was one of the first
+    /// [`FREE_ATTEMPTS_PER_NAME_AND_NETWORK`] attempts from its network.
     pub(super) exempt_from_account_delay: bool,
     pub(super) candidate: Result<SignInCandidate, PasswordSignInError>,
 }
@@ -88,7 +88,7 @@ impl SignInAttempt {
     }
 
     /// Returns the user whom the login identifies, if they can sign in with a password. Rejected attempts are counted
-    /// under this id.
+    /// under this ID.
     #[must_use]
     pub fn user(&self) -> Option<UserId> {
         self.candidate.as_ref().ok().map(|candidate| candidate.user)

@@ -33,7 +33,7 @@ impl ClassifiedError for ChangePasswordError {
 }
 
 /// Changes the password of a caller whose current password has just been verified. Revokes the same access as
-/// [`password::set`].
+/// [`password::set()`].
 ///
 /// The caller must have checked the new password with [`SignInAttempt::can_replace_password`].
 ///

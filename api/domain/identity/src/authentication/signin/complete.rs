@@ -52,9 +52,9 @@ pub(crate) struct AuthenticatedUser {
     pub(crate) required_action: Option<AccessBlocker>,
 }
 
-/// Returns the user of an attempt, if the password was correct and the account has not changed in the meantime. `access_method`
-/// is the requested access method. Clears the attempts that were counted against this browser. Nothing is written on
-/// error.
+/// Returns the user of an attempt, if the password was correct and the account has not changed in the meantime.
+/// `access_method` is the requested access method. Clears the attempts that were counted against this browser. Nothing
+/// is written on error.
 pub(crate) fn authenticate(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

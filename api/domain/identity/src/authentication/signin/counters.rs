@@ -131,7 +131,7 @@ impl ThrottleCounter {
     }
 
     pub(crate) fn save(&self, tx: &mut Tx<'_>) -> Result<(), AbortError> {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<AttemptCounters>(self.key.clone(), self.row.clone())?;
         Ok(())
     }

@@ -12,7 +12,7 @@ use crate::ids::{RealmId, UserId};
 /// How long a browser is recognised after its last sign-in.
 pub const DEVICE_COOKIE_LIFETIME: Duration = Duration::from_secs(180 * 24 * 3600);
 
-/// A browser's id.
+/// A browser's ID.
 pub(super) type DeviceId = [u8; 16];
 
 /// The cookie that identifies a browser. It grants no access: its holder still needs the password.
@@ -29,7 +29,7 @@ impl DeviceToken {
         continuation::sign(read, realm, ContinuationKind::Device, &[user.0, *device].concat()).map(Self)
     }
 
-    /// Returns the device id in a cookie, if that browser has signed in to this account.
+    /// Returns the device ID in a cookie, if that browser has signed in to this account.
     pub(super) fn verify(
         read: &impl Read,
         realm: &RealmId,

@@ -19,7 +19,7 @@ fn record_encodings_are_stable() {
         idle_end_ms: 4,
         absolute_end_ms: 5,
         amr: vec![1],
-        born_revision: 6,
+        created_revision: 6,
         address: "192.0.2.1".into(),
         user_agent: "Browser/1".into(),
         separate: vec![AuthenticationEvidence { method: 1, at_ms: 7 }],
@@ -33,7 +33,7 @@ fn record_encodings_are_stable() {
         kind: 2,
         created_ms: 1,
         expires_ms: 2,
-        born_revision: 3,
+        created_revision: 3,
         mailbox_digest: Vec::new(),
     };
     let usual = Session { separate: Vec::new(), inherited_sid: String::new(), ..session.clone() };

@@ -5,7 +5,7 @@
 //! are counted. The caller then verifies the password against [`SignInAttempt::hash`], and [`complete()`] creates the
 //! session, or a [pending sign-in](crate::pending) if the user has a required action. If there was no capacity to
 //! verify the password, the attempt was not a guess, and [`cancel_attempt`] cancels it. See
-//! `docs/internals/adr/0012-attempts-count-before-passwords.md`.
+//! `docs/internals/adr/0012-sign-in-attempt-counted-before-verification.md`.
 
 mod begin;
 mod certificate;

@@ -21,7 +21,7 @@ pub struct NewSession {
     pub params: SessionParams,
     /// The browser's previous session, which is terminated.
     pub previous_session: Option<TokenHash>,
-    /// Fresh random bytes: the id for a browser without a valid device cookie.
+    /// Fresh random bytes: the ID for a browser without a valid device cookie.
     pub device: [u8; 16],
     /// The user's destination, as a [continuation](crate::continuation); empty for their account page.
     pub return_to: String,

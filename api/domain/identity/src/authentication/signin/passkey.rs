@@ -25,8 +25,8 @@ pub enum PasskeySignInError {
 }
 
 /// Creates a session for the owner of this passkey, or a pending sign-in if an action is required. The passkey must
-/// have verified the user. `browser` is the token that the [challenge](factor::challenge) was issued for, and `device`
-/// is the cookie of a browser that may have signed in before. The authentication methods in `new` are ignored.
+/// have verified the user. `browser` is the token that the [challenge](factor::issue_challenge) was issued for, and
+/// `device` is the cookie of a browser that may have signed in before. The authentication methods in `new` are ignored.
 ///
 /// # Errors
 /// Inner error: see [`PasskeySignInError`].

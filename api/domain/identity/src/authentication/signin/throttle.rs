@@ -11,8 +11,8 @@ pub const FREE_ATTEMPTS_PER_DEVICE: u32 = 5;
 /// delay, this allows at most a hundred attempts in twelve hours (NIST SP 800-63B-4 §3.2.2).
 pub const FREE_ATTEMPTS_PER_ACCOUNT: u32 = 20;
 /// The number of attempts on one account that are exempt from the account's delay because their networks are within
-/// [`FREE_ATTEMPTS_PER_NAME_AND_NETWORK`]. Attackers must use these up, which takes several networks, before they can lock the owner out of
-/// another network.
+/// [`FREE_ATTEMPTS_PER_NAME_AND_NETWORK`]. Attackers must use these up, which takes several networks, before they can
+/// lock the owner out of another network.
 pub const EXEMPT_ATTEMPTS_PER_ACCOUNT: u32 = 20;
 /// The number of attempts from one network on all accounts before a delay applies. A whole institution may share one IP
 /// address.

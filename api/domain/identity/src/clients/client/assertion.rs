@@ -14,7 +14,7 @@ use crate::tokens::endpoints::{PAR_PATH, TOKEN_PATH, is_endpoint};
 pub const ASSERTION_TYPE: &str = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";
 /// Maximum size of an assertion in bytes, the same as for an access token.
 pub const MAX_ASSERTION_BYTES: usize = 8 * 1024;
-/// Maximum time until an assertion expires, in seconds. Its id is remembered for that long.
+/// Maximum time until an assertion expires, in seconds. Its ID is remembered for that long.
 pub const MAX_LIFETIME_SECONDS: u64 = 3600;
 /// Allowed clock skew between a client and the cluster, in seconds.
 pub const LEEWAY_SECONDS: u64 = 60;
@@ -40,7 +40,7 @@ pub enum AssertionError {
     /// A claim is missing or has the wrong type.
     #[error("client_assertion needs iss, sub, aud, exp and jti, and times as numbers")]
     InvalidClaims,
-    /// `iss` and `sub` are not both the client's id.
+    /// `iss` and `sub` are not both the client's ID.
     #[error("client_assertion: iss and sub must both be the client's id")]
     InvalidSubject,
     /// `aud` is empty or includes a party other than this server.
@@ -112,7 +112,7 @@ impl Assertion {
         Ok(Self { jws, claims })
     }
 
-    /// The id of the client that is the assertion's subject.
+    /// The ID of the client that is the assertion's subject.
     #[must_use]
     pub fn client_id(&self) -> &str {
         &self.claims.sub

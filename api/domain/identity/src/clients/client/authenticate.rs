@@ -17,9 +17,9 @@ use crate::restore;
 /// The client's credentials in a request.
 #[derive(Clone, Copy)]
 pub struct PresentedCredentials<'a> {
-    /// The client id as sent, which may be malformed.
+    /// The client ID as sent, which may be malformed.
     pub client_id: &'a str,
-    /// The credential that was sent with the id.
+    /// The credential that was sent with the ID.
     pub proof: ClientProof<'a>,
 }
 
@@ -117,7 +117,7 @@ impl AuthenticatedClient {
         &self.stored.key.0
     }
 
-    /// The client's id.
+    /// The client's ID.
     #[must_use]
     pub const fn id(&self) -> &ClientId {
         &self.stored.key.1
@@ -145,7 +145,7 @@ impl AuthenticatedClient {
     /// only once.
     ///
     /// # Errors
-    /// Inner: the client was deleted or suspended. Outer: when storage fails.
+    /// Inner error: the client was deleted or suspended. Outer error: when storage fails.
     pub fn reload(&self, read: &impl Read) -> Result<Result<Self, ClientAuthError>, AbortError> {
         let found = super::get(read, self.realm(), self.id())?;
         Ok(match found.filter(|found| found.row.created_ms == self.stored.row.created_ms) {
@@ -168,7 +168,7 @@ fn find(read: &impl Read, realm: &RealmId, id: &str) -> Result<Option<StoredReco
 /// they are single-use, which [`authenticate_once`] enforces.
 ///
 /// # Errors
-/// Inner: see [`ClientAuthError`]. Outer: when storage fails, or this node is sealed.
+/// Inner error: see [`ClientAuthError`]. Outer error: when storage fails, or this node is sealed.
 pub fn authenticate(
     read: &impl Read,
     realm: &RealmId,

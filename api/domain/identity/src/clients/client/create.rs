@@ -20,7 +20,7 @@ use crate::{TxResult, realm_scope, reject};
 /// A client to create.
 #[derive(Clone, Debug)]
 pub struct NewClient {
-    /// The client id, which never changes.
+    /// The client ID, which never changes.
     pub id: ClientId,
     /// The client's fields. The default method is `client_secret_basic`; without scopes the client gets the default
     /// system scopes.
@@ -32,10 +32,10 @@ pub struct NewClient {
 /// An error from creating a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateClientError {
-    /// A client with this id already exists.
+    /// A client with this ID already exists.
     #[error("the client exists")]
     AlreadyExists,
-    /// A user has this id, so tokens of both would have the same `sub`.
+    /// A user has this ID, so tokens of both would have the same `sub`.
     #[error("the id is in use")]
     IdTakenByUser,
     /// A field is invalid.
@@ -68,7 +68,7 @@ pub struct CreatedClient {
 /// Creates a client. `secret` must be fresh; it is used only if the client's authentication method needs one.
 ///
 /// # Errors
-/// Inner: see [`CreateClientError`]; nothing is written then.
+/// Inner error: see [`CreateClientError`]; nothing is written then.
 pub fn create(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -138,7 +138,7 @@ fn default_scopes(read: &impl Read, realm: &RealmId) -> Result<String, AbortErro
     Ok(values.join(" "))
 }
 
-/// Whether a user has this id, including one who is being deleted. The client's id may spell the same UUID in another
+/// Whether a user has this ID, including one who is being deleted. The client's ID may spell the same UUID in another
 /// case.
 fn is_user_id(tx: &Tx<'_>, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
     let Ok(user) = UserId::parse(id.as_str()) else { return Ok(false) };

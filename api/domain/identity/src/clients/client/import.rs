@@ -40,7 +40,7 @@ impl std::fmt::Debug for ImportedSecret {
 /// A client exported from another server. Times are in milliseconds; zero means unknown.
 #[derive(Clone, Debug)]
 pub struct ImportedClient {
-    /// The client id, which is preserved.
+    /// The client ID, which is preserved.
     pub id: ClientId,
     /// The client's fields, under the names of [`ClientPatch`].
     pub fields: Map<String, Value>,
@@ -139,7 +139,7 @@ fn adapt_fields(
 /// Creates the imported client. Returns notes about the values that were dropped or changed.
 ///
 /// # Errors
-/// Inner: see [`CreateClientError`]; nothing is written then.
+/// Inner error: see [`CreateClientError`]; nothing is written then.
 pub fn create_client(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

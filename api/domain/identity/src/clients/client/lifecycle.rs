@@ -77,7 +77,7 @@ pub enum RevocationScope {
 /// none until [`rotate_secret`] sets one. If the new method needs none, the old secret is deleted.
 ///
 /// # Errors
-/// Inner: the client does not exist, or the first invalid field; nothing is written then.
+/// Inner error: the client does not exist, or the first invalid field; nothing is written then.
 pub fn update(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -101,7 +101,7 @@ pub fn update(
     }
     registration::record_administrator_update(tx, &realm.row, &stored, patch, &mut row)?;
     if patch.saml_metadata.is_some() {
-        // Owners may not do this: assertions for another service provider's entity id would give access to that
+        // Owners may not do this: assertions for another service provider's entity ID would give access to that
         // provider.
         let _ = access::authorize(tx, &realm.key, caller, access::Permission::ManageClients)?;
     }
@@ -118,7 +118,7 @@ pub fn update(
 /// the client stay signed in.
 ///
 /// # Errors
-/// Inner: the client does not exist.
+/// Inner error: the client does not exist.
 pub fn set_active(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -144,7 +144,7 @@ pub fn set_active(
 /// Deletes a client and revokes every token issued to it.
 ///
 /// # Errors
-/// Inner: the client does not exist.
+/// Inner error: the client does not exist.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> TxResult<(), ClientNotFoundError> {
     let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     access::authorize_dependant_deletion(tx, realm, caller, id)?;
@@ -174,7 +174,7 @@ pub fn is_current_secret(
 /// Replaces the client's secret with `secret`, which must be fresh. The old secret stops working immediately.
 ///
 /// # Errors
-/// Inner: the client does not exist or uses no secret.
+/// Inner error: the client does not exist or uses no secret.
 pub fn rotate_secret(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -211,11 +211,11 @@ pub(crate) fn delete_unchecked(
     let key = (realm.clone(), id.clone());
     let Some(old) = tx.get::<Clients>(&key)? else { return Ok(false) };
     tx.delete::<Clients>(&key)?;
-    // Cannot fail: deleting a client claims no entity id.
+    // Cannot fail: deleting a client claims no entity ID.
     let _ = super::saml::sync_entity_id(tx, (realm, id), [Some(&old.row), None])?;
     tx.touch::<ClientNotBefore>(&key);
     registration::delete_registration(tx, realm, id)?;
-    // A later client with this id must inherit neither roles nor policies.
+    // A later client with this ID must inherit neither roles nor policies.
     remove_references(tx, realm, &ReferenceTarget::Client(id.to_string()), caller)?;
     policy_set::delete_policy_set(tx, realm, id)?;
     role_audiences::remove_from_all(tx, realm, id)?;

@@ -79,7 +79,7 @@ use crate::realm;
 /// Maximum number of clients in one page of a listing.
 pub const MAX_PAGE: usize = 100;
 
-/// Returns the client with this id.
+/// Returns the client with this ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -96,7 +96,7 @@ fn put(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, row: &Client) -> Result<
     for alg in row.configured_algs()? {
         realm::record_id_token_alg(tx, realm, alg)?;
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Clients>((realm.clone(), id.clone()), row.clone())?;
     Ok(())
 }
@@ -110,7 +110,7 @@ pub fn load_name(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Opt
     Ok(get(read, realm, id)?.map(|client| client.row.client_name))
 }
 
-/// Lists at most `limit` clients of a realm after `after`, ordered by id, and never more than [`MAX_PAGE`].
+/// Lists at most `limit` clients of a realm after `after`, ordered by ID, and never more than [`MAX_PAGE`].
 ///
 /// # Errors
 /// When storage fails.

@@ -165,7 +165,7 @@ impl ClientPatch {
     /// Applies the patch and validates the whole record. After an error, `row` must not be used.
     ///
     /// # Errors
-    /// Inner: the first invalid field. Outer: when the record is corrupt.
+    /// Inner error: the first invalid field. Outer error: when the record is corrupt.
     pub(super) fn apply(
         &self,
         row: &mut Client,
@@ -311,7 +311,8 @@ fn check_alg(
     })
 }
 
-/// Parses a client's `scope` field into scopes in canonical form. `path_scopes` lists the realm's own scopes that take a path.
+/// Parses a client's `scope` field into scopes in canonical form. `path_scopes` lists the realm's own scopes that take
+/// a path.
 pub(super) fn parse_scope_list(scope: &str, path_scopes: &[String]) -> Result<ScopeList, InvalidClientError> {
     if scope.len() > MAX_SCOPE_BYTES {
         return invalid("scope", "at most 64 KiB");

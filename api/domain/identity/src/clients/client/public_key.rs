@@ -19,7 +19,7 @@ use super::kinds::AssertionAlg;
 const MODULUS_BYTES: std::ops::RangeInclusive<usize> = 256..=1024;
 /// Maximum size of an RSA exponent. 65537 takes three bytes.
 const MAX_EXPONENT_BYTES: usize = 4;
-/// The object id of Ed25519 keys (RFC 8410).
+/// The object ID of Ed25519 keys (RFC 8410).
 const ED25519_OID: &str = "1.3.101.112";
 /// The first byte of an uncompressed point (SEC 1, §2.3.3).
 const UNCOMPRESSED_PREFIX: u8 = 4;
@@ -33,7 +33,7 @@ pub(super) enum Curve {
 }
 
 impl Curve {
-    /// Each curve with its JWK name, its object id in a certificate, and the size of a coordinate in bytes.
+    /// Each curve with its JWK name, its object ID in a certificate, and the size of a coordinate in bytes.
     const ALL: [(Self, &'static str, &'static str, usize); 3] = [
         (Self::P256, "P-256", "1.2.840.10045.3.1.7", 32),
         (Self::P384, "P-384", "1.3.132.0.34", 48),

@@ -36,7 +36,7 @@ impl std::fmt::Debug for SecretHash {
 /// The stored summary of a client's trust chain (OpenID Federation).
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct FederationTrust {
-    /// The entity id of the trust anchor.
+    /// The entity ID of the trust anchor.
     #[prost(string, tag = "1")]
     pub anchor: String,
     /// The expiry of the chain, in milliseconds of cluster time.
@@ -109,7 +109,7 @@ macro_rules! declare {
             /// The time at which `active` last changed, in milliseconds of cluster time.
             #[prost(uint64, tag = "29")]
             pub status_changed_ms: u64,
-            /// The name or id of the caller who last changed `active`.
+            /// The name or ID of the caller who last changed `active`.
             #[prost(string, tag = "30")]
             pub status_changed_by: String,
             /// The SHA-256 of the registration access token.
@@ -275,7 +275,7 @@ fn decode_alg(stored: i32) -> Result<Option<IdTokenAlg>, AbortError> {
     if stored == 0 { Ok(None) } else { IdTokenAlg::from_stored(stored).map(Some) }
 }
 
-/// Clients by realm and id.
+/// Clients by realm and ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Clients;
 
@@ -289,7 +289,7 @@ impl Table for Clients {
 }
 
 /// A marker that invalidates the access tokens, codes and refresh families issued to the client before it. It outlives
-/// the client, so that a later client with the same id does not revive them.
+/// the client, so that a later client with the same ID does not revive them.
 #[derive(Clone, Copy, Debug)]
 pub struct ClientNotBefore;
 

@@ -89,7 +89,7 @@ impl RequestObject {
         Ok(Self { jws, claims })
     }
 
-    /// The id of the client that issued the request object.
+    /// The ID of the client that issued the request object.
     #[must_use]
     pub fn client_id(&self) -> &str {
         &self.claims.iss

@@ -17,7 +17,7 @@ use crate::step::{self, HandlerError, TransactionStep};
 /// enables the client. Returns whether the secret was set: a client whose authentication method uses none gets none.
 ///
 /// # Errors
-/// Inner: the client does not exist; nothing is written then.
+/// Inner error: the client does not exist; nothing is written then.
 pub fn reset_credentials(
     tx: &mut Tx<'_>,
     realm: &RealmId,

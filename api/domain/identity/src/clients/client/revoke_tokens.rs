@@ -13,7 +13,7 @@ use crate::{TxResult, reject};
 /// them once this is committed.
 ///
 /// # Errors
-/// Inner: the client does not exist.
+/// Inner error: the client does not exist.
 pub fn revoke_tokens(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -34,7 +34,7 @@ pub fn revoke_tokens(
 /// older.
 ///
 /// # Errors
-/// Inner: the client does not exist.
+/// Inner error: the client does not exist.
 pub fn revoke_access_tokens(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -98,14 +98,14 @@ pub(super) fn validate(
     Ok(Ok(()))
 }
 
-/// Removes a deleted client from every list, so that a later client with its id starts without any.
+/// Removes a deleted client from every list, so that a later client with its ID starts without any.
 pub(super) fn remove_from_all(tx: &mut Tx<'_>, realm: &RealmId, deleted: &ClientId) -> Result<(), AbortError> {
     if tx.level() < SINCE {
         return Ok(());
     }
     for mut client in tx.all::<ClientsWithRoleAudience>(&(realm.clone(), deleted.to_string()))? {
         client.row.role_audiences.retain(|audience| audience != deleted.as_str());
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Clients>(client.key, client.row)?;
     }
     Ok(())

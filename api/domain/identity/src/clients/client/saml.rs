@@ -1,4 +1,4 @@
-//! SAML clients: their additional settings, and lookup by entity id.
+//! SAML clients: their additional settings, and lookup by entity ID.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Table, TableId, Tx};
@@ -37,14 +37,14 @@ pub struct SamlSettings {
     pub encrypt: bool,
 }
 
-/// The client that an entity id belongs to.
+/// The client that an entity ID belongs to.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(crate) struct SamlEntity {
     #[prost(string, tag = "1")]
     pub(crate) client: String,
 }
 
-/// Entity ids by realm and the SHA-256 of the entity id.
+/// Entity IDs by realm and the SHA-256 of the entity ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SamlEntities;
 
@@ -62,7 +62,7 @@ fn entity_key(realm: &RealmId, entity_id: &str) -> (RealmId, [u8; 32]) {
     (realm.clone(), digest(&SHA256, entity_id.as_bytes()).as_ref().try_into().unwrap_or_default())
 }
 
-/// Returns the client with this entity id.
+/// Returns the client with this entity ID.
 pub(crate) fn find_by_entity_id(
     read: &impl Read,
     realm: &RealmId,
@@ -79,7 +79,7 @@ pub(crate) fn find_by_entity_id(
     )
 }
 
-/// Updates the entity id table after a change to a client. `rows` holds the old and the new record, or `None` for a
+/// Updates the entity ID table after a change to a client. `rows` holds the old and the new record, or `None` for a
 /// creation or a deletion. Writes nothing on error.
 pub(super) fn sync_entity_id(
     tx: &mut Tx<'_>,
@@ -97,7 +97,7 @@ pub(super) fn sync_entity_id(
                 reason: "another client already has this entityID",
             }));
         }
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<SamlEntities>(new, SamlEntity { client: id.to_string() })?;
     }
     if let Some(old) = old {

@@ -11,10 +11,10 @@ use crate::ids::ClientId;
 /// The fields in which to search for a text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SearchField {
-    /// The name and the id.
+    /// The name and the ID.
     #[default]
     Name,
-    /// The name, the id and each redirect URI.
+    /// The name, the ID and each redirect URI.
     NameOrRedirectUri,
     /// Each contact.
     Contacts,
@@ -26,10 +26,10 @@ pub enum SearchField {
     RedirectUri,
 }
 
-/// The sort key of a client search. Ties are ordered by id.
+/// The sort key of a client search. Ties are ordered by ID.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ClientOrder {
-    /// The id.
+    /// The ID.
     #[default]
     Id,
     /// The name, ignoring case.
@@ -104,7 +104,7 @@ impl ClientSearch {
         }
     }
 
-    /// Sorts the matches in the search's order and returns their ids.
+    /// Sorts the matches in the search's order and returns their IDs.
     #[must_use]
     pub fn sorted_ids(&self, mut found: Vec<ClientMatch>) -> Vec<ClientId> {
         if self.descending {

@@ -29,8 +29,8 @@ impl ClientSecret {
         Self(Zeroizing::new(BASE64_URL_SAFE_NO_PAD.encode(bytes)))
     }
 
-    /// Wraps a secret that a client already uses. Returns `None` if it has fewer than [`MIN_SECRET_CHARS`] characters, too
-    /// many, or characters that a secret may not contain (RFC 6749 appendix A.2).
+    /// Wraps a secret that a client already uses. Returns `None` if it has fewer than [`MIN_SECRET_CHARS`] characters,
+    /// too many, or characters that a secret may not contain (RFC 6749 appendix A.2).
     #[must_use]
     pub fn from_existing(text: &str) -> Option<Self> {
         let is_valid = (MIN_SECRET_CHARS..=MAX_SECRET_BYTES).contains(&text.len())
@@ -64,7 +64,7 @@ impl SecretKey {
         Ok(Self(hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?)))
     }
 
-    /// Hashes a secret together with the client id, so that one record's hash is useless in another.
+    /// Hashes a secret together with the client ID, so that one record's hash is useless in another.
     fn hash(&self, client: &str, secret: &[u8]) -> hmac::Tag {
         let mut context = hmac::Context::with_key(&self.0);
         context.update(PURPOSE);

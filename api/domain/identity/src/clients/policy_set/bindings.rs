@@ -1,4 +1,4 @@
-//! Binds the group names in policy files to ids, and renders the files with the groups' current names (ADR 0062).
+//! Binds the group names in policy files to IDs, and renders the files with the groups' current names (ADR 0062).
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,8 @@ use crate::{group, tables};
 /// Nodes of 0.3 interpret every group in a policy or in an identity source's settings as a name.
 pub const BINDINGS_SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 
-/// Touched when a group of the realm is renamed, moved or deleted. Policies may name more groups than a transaction can guard.
+/// Touched when a group of the realm is renamed, moved or deleted. Policies may name more groups than a transaction can
+/// guard.
 pub(crate) struct GroupNameMarker;
 
 impl Marker for GroupNameMarker {
@@ -63,7 +64,7 @@ pub fn find_exact_group(view: &View<'_>, realm: &RealmId, name: &str) -> Result<
     Ok(group::full_name(view, realm, id)?.is_some_and(|actual| actual == name).then_some(id))
 }
 
-/// Returns the bindings of each file of a version. Those of a version that is not migrated yet have no ids.
+/// Returns the bindings of each file of a version. Those of a version that is not migrated yet have no IDs.
 ///
 /// # Errors
 /// When storage fails.
@@ -81,7 +82,7 @@ pub fn load_bindings(
 }
 
 impl FileBindings {
-    /// Collects the names in a file, without ids.
+    /// Collects the names in a file, without IDs.
     #[must_use]
     pub fn unbound(file: &str, text: &str) -> Self {
         let mut bindings = Self::default();

@@ -11,9 +11,9 @@ const JSON_EXTENSION: &str = ".json";
 pub struct EntityLiteral<'a> {
     /// The entity type.
     pub kind: &'a str,
-    /// The entity id, unescaped.
+    /// The entity ID, unescaped.
     pub id: String,
-    /// The position of the quoted id, in bytes.
+    /// The position of the quoted ID, in bytes.
     pub span: Range<usize>,
 }
 

@@ -55,7 +55,7 @@ pub struct PolicyVersion {
 /// The groups and roles that one file names.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct FileBindings {
-    /// The id of each group, by its name in the stored text. Empty if no group had that name.
+    /// The ID of each group, by its name in the stored text. Empty if no group had that name.
     #[prost(btree_map = "string, bytes", tag = "1")]
     pub groups: BTreeMap<String, Vec<u8>>,
     /// Roles of the client. A role cannot be renamed, so its name identifies it.

@@ -107,7 +107,7 @@ pub fn store_key(tx: &mut Tx<'_>, key: &GeneratedKey) -> Result<TxDecision<()>, 
     }
     let SealedValue(private_key) = tx.seal::<AuditKeys>(&(), &key.private_key)?;
     let row = AuditKey { kid: key.kid.to_string(), public_jwk: key.public_jwk.clone(), private_key };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<AuditKeys>((), row)?;
     Ok(TxDecision::Commit(()))
 }
@@ -115,7 +115,7 @@ pub fn store_key(tx: &mut Tx<'_>, key: &GeneratedKey) -> Result<TxDecision<()>, 
 /// Signs the head of a task. Returns `None` if the cluster has no key yet.
 ///
 /// # Errors
-/// Inner: when signing fails. Outer: when storage fails, or the node is sealed.
+/// Inner error: when signing fails. Outer error: when storage fails, or the node is sealed.
 pub fn sign_head(read: &impl Read, task: &CheckpointTask) -> Result<Option<Result<String, SignError>>, AbortError> {
     let Some(stored) = read.get::<AuditKeys>(&())? else { return Ok(None) };
     let private = read.open::<AuditKeys>(&(), &SealedValue(stored.row.private_key))?;

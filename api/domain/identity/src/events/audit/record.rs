@@ -12,7 +12,7 @@ pub struct AuditKeys;
 #[derive(Clone, PartialEq, Eq, Message)]
 #[prost(skip_debug)]
 pub struct AuditKey {
-    /// The key id.
+    /// The key ID.
     #[prost(string, tag = "1")]
     pub kid: String,
     /// The public key as a JWK.

@@ -54,7 +54,7 @@ pub fn fill_redacted_bodies(
 /// Erases an event's body and stores this redacted body in its place.
 pub(crate) fn redact(tx: &mut Tx<'_>, chain: &AuditChain, number: u64, body: Vec<u8>) -> Result<(), AbortError> {
     tx.erase_audit(chain, number);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RedactedEvents>((chain.name().to_owned(), number), RedactedEvent { body })?;
     Ok(())
 }

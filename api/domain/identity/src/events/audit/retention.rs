@@ -28,7 +28,7 @@ pub fn set_retention(
         return Ok(TxDecision::NoWrite(()));
     }
     match days {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         Some(keep_days) => drop(tx.put::<Retentions>(name, Retention { keep_days })?),
         None => drop(tx.delete::<Retentions>(&name)?),
     }

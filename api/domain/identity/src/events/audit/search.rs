@@ -50,7 +50,7 @@ impl EventName {
 pub struct AuditFilter<'a> {
     /// Matches events that mention this user: as the object, as the actor, or in their details.
     pub user: Option<UserId>,
-    /// The actor: the id of a user or a client, the name of an operator or a job, `system` (which matches all jobs) or
+    /// The actor: the ID of a user or a client, the name of an operator or a job, `system` (which matches all jobs) or
     /// `anonymous`. In a realm, a user name also works.
     pub actor: Option<String>,
     /// The event name or prefix.
@@ -158,10 +158,10 @@ fn first_event_at(view: &View<'_>, chain: &str, range: std::ops::Range<u64>, at:
 }
 
 impl AuditFilter<'_> {
-    /// `user` is the user's id as it appears in a body, and `actors` are the names that the requested actor may have
+    /// `user` is the user's ID as it appears in a body, and `actors` are the names that the requested actor may have
     /// there.
     fn matches(&self, user: Option<&str>, actors: &[String], event: &StoredEvent) -> bool {
-        // Ids contain nothing that JSON would escape.
+        // IDs contain nothing that JSON would escape.
         if user.is_some_and(|id| memmem::find(&event.body, id.as_bytes()).is_none()) {
             return false;
         }

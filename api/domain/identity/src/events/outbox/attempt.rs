@@ -23,7 +23,7 @@ const RESTORED_REASON: &str =
 /// A process that sends messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SenderProcess {
-    /// The id of the node.
+    /// The ID of the node.
     pub node: u64,
     /// A number that distinguishes this process from the node's other processes.
     pub process: u64,
@@ -54,7 +54,7 @@ pub struct NotDueError;
 /// Marks a message as under way. Commit this before sending anything irrevocable.
 ///
 /// # Errors
-/// Inner: [`NotDueError`]; the message must not be sent then.
+/// Inner error: [`NotDueError`]; the message must not be sent then.
 pub fn claim(tx: &mut Tx<'_>, key: &MessageKey, sender: &SenderProcess) -> TxResult<(), NotDueError> {
     let now = tx.now();
     let Some(mut stored) = tx.get::<Outbox>(key)? else { return reject(NotDueError) };
@@ -199,7 +199,7 @@ pub(super) fn finish(
     let kept_until_ms = now.plus_ms(u64::try_from(RETENTION.as_millis()).unwrap_or(u64::MAX)).0;
     if state == MessageState::Failed {
         if let Some(content) = tx.get::<MessageContents>(&stored.key)? {
-            // Cannot fail with `Taken`: the table has no unique index.
+            // Cannot fail with `DuplicateKeyError`: the table has no unique index.
             let _ = tx.put::<MessageContents>(stored.key.clone(), SealedContent { kept_until_ms, ..content.row })?;
         }
     } else {
@@ -214,7 +214,7 @@ pub(super) fn finish(
 }
 
 pub(super) fn write_row(tx: &mut Tx<'_>, key: &MessageKey, row: OutboxMessage) -> Result<(), AbortError> {
-    // Cannot fail with `Taken`: callers that queue a message have checked for another one with its topic.
+    // Cannot fail with `DuplicateKeyError`: callers that queue a message have checked for another one with its topic.
     let _ = tx.put::<Outbox>(key.clone(), row)?;
     Ok(())
 }

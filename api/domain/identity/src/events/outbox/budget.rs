@@ -142,7 +142,7 @@ pub fn compute_limit_changes(view: &View<'_>) -> Result<Vec<LimitChange>, AbortE
 pub fn apply_limit_change(tx: &mut Tx<'_>, change: &LimitChange) -> Result<TxDecision<()>, AbortError> {
     let key = change.queue.to_key();
     match change.rejects {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         Some(priority) => drop(tx.put::<QueueLimits>(key, QueueLimit { rejects: priority.stored().into() })?),
         None => drop(tx.delete::<QueueLimits>(&key)?),
     }

@@ -57,13 +57,13 @@ pub struct LogoutContent {
     /// The client's back-channel logout URL.
     #[prost(string, tag = "1")]
     pub url: String,
-    /// The client id.
+    /// The client ID.
     #[prost(string, tag = "2")]
     pub client: String,
-    /// The user id.
+    /// The user ID.
     #[prost(string, tag = "3")]
     pub user: String,
-    /// The session id.
+    /// The session ID.
     #[prost(string, tag = "4")]
     pub sid: String,
     /// The `NameID` by which a SAML service provider knows the user.
@@ -139,7 +139,7 @@ impl MessageContent {
             Self::Logout(logout) => EncodedContent { logout: Some(logout), ..EncodedContent::default() },
         };
         let SealedValue(sealed) = tx.seal::<MessageContents>(key, &encoded.encode_to_vec())?;
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<MessageContents>(key.clone(), SealedContent { sealed, kept_until_ms: 0 })?;
         Ok(())
     }

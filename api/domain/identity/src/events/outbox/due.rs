@@ -84,7 +84,7 @@ fn list_due_by_destination(view: &View<'_>) -> Result<DueMessages, AbortError> {
 }
 
 /// Lists the messages under way whose process is presumed dead: it was an earlier process of this node, or it has been
-/// silent for longer than an attempt may take. They must be [settled](super::resolve).
+/// silent for longer than an attempt may take. They must be [resolved](super::resolve_interrupted).
 ///
 /// # Errors
 /// When storage fails.

@@ -66,10 +66,10 @@ impl ClassifiedError for OutboxError {
 }
 
 /// Queues a message of a realm or, with `None`, of the cluster itself. The leader sends it soon after the commit.
-/// `random` goes into its id.
+/// `random` goes into its ID.
 ///
 /// # Errors
-/// Inner: see [`OutboxError`]; nothing is written then.
+/// Inner error: see [`OutboxError`]; nothing is written then.
 pub fn enqueue(
     tx: &mut Tx<'_>,
     realm: Option<&RealmId>,
@@ -106,7 +106,7 @@ pub fn enqueue(
         finish(tx, older, MessageState::Replaced, None)?;
     }
     new.content.write(tx, &key)?;
-    // Cannot fail with `Taken`: the older message with this topic is no longer waiting.
+    // Cannot fail with `DuplicateKeyError`: the older message with this topic is no longer waiting.
     let _ = tx.put::<Outbox>(key.clone(), row)?;
     Ok(TxDecision::Commit(Ok(key.1)))
 }

@@ -1,19 +1,19 @@
 //! The outbox: emails and webhooks awaiting delivery.
 //!
-//! A message is written in the transaction of the change that causes it ([`enqueue`]), and sent by a job on the leader. It
-//! keeps one id across all attempts. Its content is sealed, since emails contain links that are as sensitive as
-//! passwords, and is deleted after delivery. Its recipient and outcome are kept for [`RETENTION`].
+//! A message is written in the transaction of the change that causes it ([`enqueue()`]), and sent by a job on the
+//! leader. It keeps one ID across all attempts. Its content is sealed, since emails contain links that are as sensitive
+//! as passwords, and is deleted after delivery. Its recipient and outcome are kept for [`RETENTION`].
 //!
 //! Each realm has a [`Queue`] for each destination, with a [budget](Priority::budget) for each [`Priority`].
 //!
 //! # Delivery after a crash
 //!
-//! Before anything irrevocable is sent, the message is marked as [under way](MessageState::InFlight), with the sending node
-//! and process. If that process exits before it records the outcome, the message may or may not have been delivered.
-//! The [kind](MessageKind) then decides. A webhook is sent again with the same id, by which its receiver can detect the
-//! duplicate. An email is [held](MessageState::InDoubt) until an operator decides. So is every message that was waiting in a
-//! backup from which the cluster is restored: it may have been sent since, and a copy made for testing must not send
-//! anything.
+//! Before anything irrevocable is sent, the message is marked as [under way](MessageState::InFlight), with the sending
+//! node and process. If that process exits before it records the outcome, the message may or may not have been
+//! delivered. The [kind](MessageKind) then decides. A webhook is sent again with the same ID, by which its receiver can
+//! detect the duplicate. An email is [held](MessageState::InDoubt) until an operator decides. So is every message that
+//! was waiting in a backup from which the cluster is restored: it may have been sent since, and a copy made for testing
+//! must not send anything.
 
 mod attempt;
 mod budget;

@@ -41,7 +41,7 @@ impl ClassifiedError for MessageActionError {
 /// Queues a cluster-level message with which an operator tests delivery.
 ///
 /// # Errors
-/// Inner: see [`OutboxError`]; nothing is written then.
+/// Inner error: see [`OutboxError`]; nothing is written then.
 pub fn enqueue_test_message(
     tx: &mut Tx<'_>,
     content: &MessageContent,
@@ -63,7 +63,7 @@ pub fn enqueue_test_message(
 /// twice.
 ///
 /// # Errors
-/// Inner: see [`MessageActionError`]; nothing is written then.
+/// Inner error: see [`MessageActionError`]; nothing is written then.
 pub fn retry(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(), MessageActionError> {
     let mut stored = match load_actionable(tx, key, caller)? {
         Ok(stored) => stored,
@@ -79,7 +79,7 @@ pub fn retry(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(),
         return reject(MessageActionError::WrongState(MessageState::Replaced));
     }
     record_event(tx, &stored, "message.retry", caller)?;
-    // Neither write can fail with `Taken`: no other message with this topic is waiting.
+    // Neither write can fail with `DuplicateKeyError`: no other message with this topic is waiting.
     let _ = tx.put::<MessageContents>(key.clone(), SealedContent { kept_until_ms: 0, ..content.row })?;
     stored.row.state = MessageState::Waiting.stored().into();
     (stored.row.next_ms, stored.row.since_ms, stored.row.kept_until_ms) = (now.0, now.0, 0);
@@ -93,7 +93,7 @@ pub fn retry(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(),
 /// Drops a message: it will not be sent, and its content is deleted.
 ///
 /// # Errors
-/// Inner: see [`MessageActionError`]; nothing is written then.
+/// Inner error: see [`MessageActionError`]; nothing is written then.
 pub fn discard(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(), MessageActionError> {
     let stored = match load_actionable(tx, key, caller)? {
         Ok(stored) => stored,

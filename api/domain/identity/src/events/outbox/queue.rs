@@ -11,7 +11,7 @@ use crate::tables;
 /// The messages of one realm for one destination.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Queue {
-    /// The realm's id; empty for the cluster's own messages.
+    /// The realm's ID; empty for the cluster's own messages.
     pub realm: String,
     /// Emails or webhooks.
     pub kind: MessageKind,

@@ -210,10 +210,10 @@ impl OutboxMessage {
     }
 }
 
-/// The realm id, which is empty for a message of the cluster itself, and the message id.
+/// The realm ID, which is empty for a message of the cluster itself, and the message ID.
 pub type MessageKey = (String, MessageId);
 
-/// Messages by realm and id, and therefore by age.
+/// Messages by realm and ID, and therefore by age.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outbox;
 

@@ -22,9 +22,9 @@ const CUSTOMER_PREFIX_BITS: u32 = 56;
 /// Identifies a run of a node's process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ProcessRun {
-    /// The id of the node.
+    /// The ID of the node.
     pub node: u64,
-    /// A random id, generated when the process started.
+    /// A random ID, generated when the process started.
     pub id: [u8; 8],
 }
 
@@ -33,7 +33,7 @@ pub struct ProcessRun {
 pub struct RejectionOrigin {
     /// The kind of attempt.
     pub kind: RejectionKind,
-    /// A client id, a user id, or empty. Never text that an unknown caller typed.
+    /// A client ID, a user ID, or empty. Never text that an unknown caller typed.
     pub subject: String,
     /// The source network; `None` for connections without an IP address.
     pub network: Option<IpAddr>,
@@ -131,9 +131,9 @@ impl RejectionCounter {
         (self.recorded.load(Ordering::Relaxed), self.dropped.load(Ordering::Relaxed))
     }
 
-    /// Returns the batches to write now, by chain. The same batch is returned again until [`RejectionCounter::confirm_written`]
-    /// confirms it. Set `last` when the node is stopping: every chain that had a batch then gets a final one, marked as
-    /// such.
+    /// Returns the batches to write now, by chain. The same batch is returned again until
+    /// [`RejectionCounter::confirm_written`] confirms it. Set `last` when the node is stopping: every chain that had a
+    /// batch then gets a final one, marked as such.
     pub fn pending_batches(&self, last: bool) -> Vec<(AuditChain, RejectionBatch)> {
         let mut chains = self.chains.lock();
         let mut out = Vec::new();

@@ -17,7 +17,7 @@ pub struct RejectionBatches;
 /// The last batch that a node wrote to a chain.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct LastBatch {
-    /// The id of the node's run, 8 bytes.
+    /// The ID of the node's run, 8 bytes.
     #[prost(bytes = "vec", tag = "1")]
     pub run: Vec<u8>,
     /// The batch's number in that run.
@@ -49,7 +49,7 @@ pub fn write_batch(
     if last.is_some_and(|last| last.run == run.id && last.number >= batch.number) {
         return Ok(TxDecision::NoWrite(()));
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RejectionBatches>(key, LastBatch { run: run.id.to_vec(), number: batch.number })?;
     let (node, batch) = (run.node.to_string(), without_erased(tx, chain, batch)?);
     event::record(tx, chain, "refused", &node, to_changes(run, &batch), &Caller::system())?;

@@ -84,7 +84,8 @@ fn reschedule(tx: &mut Tx<'_>, realm: &RealmId, holders: BTreeSet<RoleHolder>) -
                 return Ok(false);
             }
             writes += 1;
-            // Guards against the holder's deletion. Other concurrent changes have an audit event that a later step reads.
+            // Guards against the holder's deletion. Other concurrent changes have an audit event that a later step
+            // reads.
             events::holder_exists(tx, realm, holder)?;
             let key = (realm.clone(), holder, transition);
             match event {

@@ -30,7 +30,7 @@ pub(super) fn list_upcoming(
     if !holder_exists(view, realm, holder)? {
         return Ok(events);
     }
-    let event_at = |due_ms| ScheduledEvent { due_ms, born: 0 };
+    let event_at = |due_ms| ScheduledEvent { due_ms, created_revision: 0 };
     if let RoleHolder::User(id) = holder {
         events.extend(user::get(view, realm, id)?.map(|user| (Transition::AccountEnd, event_at(user.row.end_time_ms))));
         for StoredRecord { key: (.., group), row, .. } in group::list_memberships(view, realm, id)? {
@@ -42,8 +42,14 @@ pub(super) fn list_upcoming(
         events.insert(Transition::RoleEnd(role), event_at(row.ends_ms));
     }
     for StoredRecord { key: (.., role), row, .. } in effective::list_assignments(view, realm, holder)? {
-        events.insert(Transition::AppRoleStart(role.clone()), ScheduledEvent { due_ms: row.starts_ms, born: row.born });
-        events.insert(Transition::AppRoleEnd(role), ScheduledEvent { due_ms: row.ends_ms, born: row.born });
+        events.insert(
+            Transition::AppRoleStart(role.clone()),
+            ScheduledEvent { due_ms: row.starts_ms, created_revision: row.created_revision },
+        );
+        events.insert(
+            Transition::AppRoleEnd(role),
+            ScheduledEvent { due_ms: row.ends_ms, created_revision: row.created_revision },
+        );
     }
     events.retain(|_, event| event.due_ms > view.now().0);
     Ok(events)
@@ -51,13 +57,14 @@ pub(super) fn list_upcoming(
 
 /// Whether a due transition took place. Its time may have been changed, or its target deleted, since it was scheduled.
 pub(super) fn has_happened(read: &impl Read, event: &StoredRecord<ScheduledEvents>) -> Result<bool, AbortError> {
-    let ((realm, holder, transition), ScheduledEvent { due_ms, born }) = (&event.key, event.row);
+    let ((realm, holder, transition), ScheduledEvent { due_ms, created_revision }) = (&event.key, event.row);
     if !holder_exists(read, realm, *holder)? {
         return Ok(false);
     }
     let has_group = |id| holder_exists(read, realm, RoleHolder::Group(id));
-    let has_role =
-        |role: &RoleName| CatalogueCache::new(read, realm).find_live_role(role, born).map(|role| role.is_some());
+    let has_role = |role: &RoleName| {
+        CatalogueCache::new(read, realm).find_live_role(role, created_revision).map(|role| role.is_some())
+    };
     let membership = |user, group| read.get::<Memberships>(&(realm.clone(), user, group));
     let assignment = |role: &RoleName| read.get::<RoleAssignments>(&(realm.clone(), *holder, role.clone()));
     Ok(match (transition, *holder) {

@@ -1,8 +1,8 @@
-//! Writes an audit event when an account, a membership or a role starts or ends by the clock, so that event subscriptions
-//! learn of it.
+//! Writes an audit event when an account, a membership or a role starts or ends by the clock, so that event
+//! subscriptions learn of it.
 //!
-//! Such a change needs no write, and an expired record disappears. So the leader keeps a schedule of the coming start and end
-//! times. It reads all users and groups once, and then only those that audit events mention.
+//! Such a change needs no write, and an expired record disappears. So the leader keeps a schedule of the coming start
+//! and end times. It reads all users and groups once, and then only those that audit events mention.
 
 mod cursor;
 mod events;

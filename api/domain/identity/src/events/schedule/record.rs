@@ -72,9 +72,10 @@ pub struct ScheduledEvent {
     /// The time of the transition, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub due_ms: u64,
-    /// For an application role, its [`born`](crate::app_role::RoleDefinition::created_revision); otherwise zero.
+    /// For an application role, its [`created_revision`](crate::app_role::RoleDefinition::created_revision); otherwise
+    /// zero.
     #[prost(uint64, tag = "2")]
-    pub born: u64,
+    pub created_revision: u64,
 }
 
 /// Start and end times by realm and by the user or group whose access changes.

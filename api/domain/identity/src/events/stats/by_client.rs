@@ -20,7 +20,7 @@ pub struct ClientStatsRecord {
     pub kept_until_ms: u64,
 }
 
-/// Token counts by realm, [day](super::day) and client.
+/// Token counts by realm, [day](super::day_number) and client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClientStats;
 
@@ -38,7 +38,7 @@ impl Table for ClientStats {
     }
 }
 
-/// A realm, a client id, and the number of tokens issued to that client.
+/// A realm, a client ID, and the number of tokens issued to that client.
 pub type ClientTokenCount = (RealmId, String, u64);
 
 /// This node's token counts since the last [`drain`](Self::drain).
@@ -83,7 +83,7 @@ pub fn write_client_counts(
         let key = (realm.clone(), day, client.clone());
         let empty = ClientStatsRecord { tokens: 0, kept_until_ms: tx.now().plus_ms(RETENTION_MS).0 };
         let old = tx.get::<ClientStats>(&key)?.map_or(empty, |stored| stored.row);
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<ClientStats>(key, ClientStatsRecord { tokens: old.tokens + tokens, ..old })?;
     }
     Ok(TxDecision::Commit(()))

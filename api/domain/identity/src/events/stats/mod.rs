@@ -1,8 +1,8 @@
 //! Daily usage statistics of a realm: sign-ins, distinct users and tokens.
 //!
-//! Each node counts in memory ([`UsageCounter`]) and adds the counts to its own record of the day every few minutes. Issuing
-//! a token therefore writes nothing, and no node waits for another. Unwritten counts are lost when a node exits. The
-//! records hold only numbers and no personal data.
+//! Each node counts in memory ([`UsageCounter`]) and adds the counts to its own record of the day every few minutes.
+//! Issuing a token therefore writes nothing, and no node waits for another. Unwritten counts are lost when a node
+//! exits. The records hold only numbers and no personal data.
 
 mod by_client;
 mod counter;

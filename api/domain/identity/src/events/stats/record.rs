@@ -31,7 +31,7 @@ pub struct DailyStatsRecord {
     pub kept_until_ms: u64,
 }
 
-/// Statistics by realm, [day](super::day) and node.
+/// Statistics by realm, [day](super::day_number) and node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DailyStats;
 
@@ -65,8 +65,8 @@ pub fn flush_delay(now: Timestamp) -> Duration {
     FLUSH_INTERVAL.min(Duration::from_millis(DAY_MS - now.0 % DAY_MS))
 }
 
-/// Adds a node's counts to its records of a [day](super::day). The counts are dropped while the cluster level is too
-/// low to store them.
+/// Adds a node's counts to its records of a [day](super::day_number). The counts are dropped while the cluster level is
+/// too low to store them.
 ///
 /// # Errors
 /// When storage fails.
@@ -85,7 +85,7 @@ pub fn write_counts(
         let mut total = tx.get::<DailyStats>(&key)?.map(|stored| stored.row.to_counts()).unwrap_or_default();
         total.merge(more);
         let UsageCounts { sign_ins, users, tokens } = total;
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ =
             tx.put::<DailyStats>(key, DailyStatsRecord { sign_ins, users: users.to_vec(), tokens, kept_until_ms })?;
     }

@@ -1,9 +1,9 @@
 //! The acceptable use policy (AUP) that every user of a realm signs, and the validity of signatures.
 //!
 //! Users sign on a page, or with their registration request. A user who must sign and has not is blocked by
-//! [`AccessBlocker::AupUnsigned`](crate::access_blocker::AccessBlocker::AupUnsigned). A first AUP, a new version or a shorter
-//! validity does not immediately block a user who had access before: they have until [`AupTerms::grace_until_ms`]. Service
-//! accounts do not sign.
+//! [`AccessBlocker::AupUnsigned`](crate::access_blocker::AccessBlocker::AupUnsigned). A first AUP, a new version or a
+//! shorter validity does not immediately block a user who had access before: they have until
+//! [`AupTerms::grace_until_ms`]. Service accounts do not sign.
 //!
 //! The check needs only two records that every user token reads anyway: the [`AupTerms`] in the realm's record, and the
 //! time of the signature in the user's. Tokens therefore cost the same with and without an AUP.

@@ -22,7 +22,8 @@ const DEFAULT_REMINDER_DAYS: [u32; 3] = [30, 15, 1];
 /// The effect of an AUP change on existing signatures.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SignatureRenewal {
-    /// If the URL or text changes, all users must sign again within [`DEFAULT_GRACE_MS`]. Otherwise signatures remain valid.
+    /// If the URL or text changes, all users must sign again within [`DEFAULT_GRACE_MS`]. Otherwise signatures remain
+    /// valid.
     #[default]
     IfChanged,
     /// Signatures remain valid, for example when a typo is fixed.

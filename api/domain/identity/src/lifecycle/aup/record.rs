@@ -1,4 +1,4 @@
-//! The stored records of an AUP, apart from its [`Terms`](super::Terms).
+//! The stored records of an AUP, apart from its [`AupTerms`](super::AupTerms).
 
 use raft_store_core::{ClusterLevel, Table, TableId};
 

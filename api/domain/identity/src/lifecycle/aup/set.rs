@@ -42,7 +42,7 @@ impl ClassifiedError for AupError {
 /// Returns the AUP that a realm would have after a change, without changing anything.
 ///
 /// # Errors
-/// Inner: see [`AupError`]. Outer: when storage fails.
+/// Inner error: see [`AupError`]. Outer error: when storage fails.
 pub fn plan(
     read: &impl Read,
     realm: &RealmId,
@@ -58,7 +58,7 @@ pub fn plan(
 /// Creates or updates the realm's AUP.
 ///
 /// # Errors
-/// Inner: see [`AupError`]; nothing is written then.
+/// Inner error: see [`AupError`]; nothing is written then.
 pub fn set(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -74,7 +74,7 @@ pub fn set(
     if before.as_ref() == Some(&rules) {
         return Ok(TxDecision::NoWrite(Ok(rules)));
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<AupDocuments>(realm.clone(), rules.row.clone())?;
     put_terms(tx, realm, Some(rules.terms))?;
     let action = match before {
@@ -94,7 +94,7 @@ pub fn set(
 /// Deletes the realm's AUP, so that users no longer have to sign.
 ///
 /// # Errors
-/// Inner: the realm has no AUP.
+/// Inner error: the realm has no AUP.
 pub fn remove(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> TxResult<(), AupError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if get(tx, realm)?.is_none() {
@@ -116,7 +116,7 @@ fn put_terms(tx: &mut Tx<'_>, realm: &RealmId, rules: Option<AupTerms>) -> Resul
 /// then on are valid, and users without one are blocked, as on that server.
 ///
 /// # Errors
-/// Inner: see [`AupError`]; nothing is written then.
+/// Inner error: see [`AupError`]; nothing is written then.
 pub fn import(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -43,7 +43,8 @@ impl ClassifiedError for SignAupError {
 }
 
 /// Records a user's own signature, whether or not one is due yet. `shown_version` is the
-/// [`Terms::since_ms`](super::Terms::since_ms) of the version that the user read; `None` accepts the current version.
+/// [`AupTerms::since_ms`](super::AupTerms::since_ms) of the version that the user read; `None` accepts the current
+/// version.
 ///
 /// # Errors
 /// Returns [`SignAupError`] as the inner error, in which case nothing is written.

@@ -21,7 +21,7 @@ const BATCH_SIZE: usize = 1_000;
 pub struct RepeatedErasure {
     /// The erasure's record in the latest state.
     erased: StoredRecord<ErasedUsers>,
-    /// The user's id, if they are known at the restore point.
+    /// The user's ID, if they are known at the restore point.
     user_id: Option<UserId>,
 }
 
@@ -52,7 +52,7 @@ pub fn list_erased_since(
     let (hasher, mut after) = (FingerprintHasher::load(last, realm)?, None);
     let mut match_user = |id: UserId| -> Result<(), AbortError> {
         let Some(repeated) = pending.get_mut(&hasher.hash_id(id)) else { return Ok(()) };
-        // A user who was readmitted, and returned with their previous id, is kept.
+        // A user who was readmitted, and returned with their previous ID, is kept.
         if user::get(last, realm, id)?.is_none() {
             repeated.user_id = Some(id);
         }
@@ -90,7 +90,7 @@ pub fn erase_again(tx: &mut Tx<'_>, repeated: &RepeatedErasure) -> Result<(), Ab
         };
         let done_ms = if traces.is_some() { 0 } else { record.done_ms.max(record.erased_ms) };
         let row = ErasedUser { traces, done_ms, removed: Vec::new(), ..record.clone() };
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<ErasedUsers>(repeated.erased.key.clone(), row)?;
     }
     if let Some(account) = account {

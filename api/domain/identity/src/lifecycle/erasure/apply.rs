@@ -117,7 +117,7 @@ fn table_name(table: TableId) -> &'static str {
 
 fn write_if_changed(tx: &mut Tx<'_>, erased: &StoredRecord<ErasedUsers>, row: ErasedUser) -> Result<(), AbortError> {
     if row != erased.row {
-        // Cannot fail with `StepOutcome`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<ErasedUsers>(erased.key.clone(), row)?;
     }
     Ok(())

@@ -37,7 +37,7 @@ impl FingerprintHasher {
         fingerprint
     }
 
-    /// Hashes the id that tokens have as `sub`.
+    /// Hashes the ID that tokens have as `sub`.
     pub(super) fn hash_id(&self, id: UserId) -> UserFingerprint {
         self.hash(&[b"id", &id.0])
     }

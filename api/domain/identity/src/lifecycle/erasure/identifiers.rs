@@ -1,4 +1,4 @@
-//! The identifiers by which a user is found in records: their id, their user name as an author, and the email addresses
+//! The identifiers by which a user is found in records: their ID, their user name as an author, and the email addresses
 //! that only they have.
 
 use std::collections::BTreeSet;
@@ -14,10 +14,10 @@ use crate::ids::{RequestId, UserId};
 #[derive(Clone, Debug)]
 pub(crate) struct UserIdentifiers {
     pub(super) id: UserId,
-    /// The id that replaces the user's.
+    /// The ID that replaces the user's.
     pub(super) pseudonym: UserId,
     pub(super) user_name: String,
-    /// The ids of the user's registration requests.
+    /// The IDs of the user's registration requests.
     pub(super) registration_requests: BTreeSet<RequestId>,
     /// The IP addresses that only this user came from.
     pub(super) ips: Vec<IpAddr>,
@@ -71,7 +71,7 @@ impl UserIdentifiers {
         [id.0.to_vec(), id.to_string().into_bytes()]
     }
 
-    /// Whether the bytes of a record or key contain the user's id.
+    /// Whether the bytes of a record or key contain the user's ID.
     pub(super) fn is_id_in(&self, bytes: &[u8]) -> bool {
         Self::id_encodings(self.id).iter().any(|id| memmem::find(bytes, id).is_some())
     }
@@ -83,7 +83,7 @@ impl UserIdentifiers {
         self.patterns.iter().any(|address| has(&address.in_field) || has(&address.in_key))
     }
 
-    /// Returns the bytes with the id replaced by the pseudonym and addresses masked: `mira@lab.example` becomes
+    /// Returns the bytes with the ID replaced by the pseudonym and addresses masked: `mira@lab.example` becomes
     /// `xxxx@xxx.xxxxxxx`. All lengths are preserved, so that the record still decodes.
     pub(super) fn pseudonymise(&self, bytes: &[u8]) -> Vec<u8> {
         let mut out = bytes.to_vec();

@@ -19,7 +19,7 @@ pub fn list_in_progress(view: &View<'_>) -> Result<Vec<(RealmId, UserId)>, Abort
     Ok(view.scan_index::<ErasuresInProgress>(&())?.into_iter().map(|erased| erased.key).collect())
 }
 
-/// Returns the original ids of the users who are being erased.
+/// Returns the original IDs of the users who are being erased.
 pub(crate) fn users_being_erased(view: &View<'_>) -> Result<BTreeSet<(RealmId, UserId)>, AbortError> {
     let mut found = BTreeSet::new();
     for key in list_in_progress(view)? {

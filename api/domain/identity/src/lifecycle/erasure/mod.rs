@@ -6,7 +6,7 @@
 //!
 //! Only an [`ErasedUser`] remains: a summary of what was removed, and hashes under a secret of the realm by which the
 //! user can be recognised. As a result, no import brings them back, and a restore from an older backup erases them
-//! again ([`list_erased_since`]). An administrator can let them return with [`readmit`].
+//! again ([`list_erased_since`]). An administrator can let them return with [`readmit()`].
 
 mod after_restore;
 mod apply;

@@ -1,4 +1,4 @@
-//! Keeps an erased user's id, encrypted, until event subscriptions have been told to delete the user.
+//! Keeps an erased user's ID, encrypted, until event subscriptions have been told to delete the user.
 
 use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
 
@@ -9,13 +9,13 @@ use crate::token::pairwise;
 
 /// A failing subscription is switched off after four days. This leaves ten more to repair it.
 const LIFETIME_MS: u64 = 14 * 86_400_000;
-/// The pairwise sector under which the id is encrypted. No client can have it.
+/// The pairwise sector under which the ID is encrypted. No client can have it.
 const SECTOR: &str = "\0erasure notice";
 
-/// The id by which subscribers know an erased user.
+/// The ID by which subscribers know an erased user.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct ErasureNotice {
-    /// The encrypted id.
+    /// The encrypted ID.
     #[prost(bytes = "vec", tag = "1")]
     pub subject: Vec<u8>,
     /// The expiry of the notice, in milliseconds of cluster time.
@@ -50,11 +50,11 @@ pub(super) fn store(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, pseudonym: U
         subject: pairwise::to_subject(tx, realm, SECTOR, user)?.0.to_vec(),
         expires_ms: tx.now().0 + LIFETIME_MS,
     };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     tx.put::<ErasureNotices>((realm.clone(), pseudonym), notice).map(drop)
 }
 
-/// Returns the original id of a recently erased user.
+/// Returns the original ID of a recently erased user.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.

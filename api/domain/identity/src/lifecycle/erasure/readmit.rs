@@ -31,11 +31,11 @@ impl ClassifiedError for ReadmitError {
 }
 
 /// Releases the identifiers of an erased user who wants to return. An account with their user name, email addresses,
-/// certificates and id can then be created again, by any means. `login` is their user name or one of their email
+/// certificates and ID can then be created again, by any means. `login` is their user name or one of their email
 /// addresses. Returns their pseudonyms in the audit log.
 ///
 /// # Errors
-/// Inner: see [`ReadmitError`]; nothing is written then.
+/// Inner error: see [`ReadmitError`]; nothing is written then.
 pub fn readmit(tx: &mut Tx<'_>, realm: &RealmId, login: &str, caller: &Caller) -> TxResult<Vec<UserId>, ReadmitError> {
     let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     if tx.level() < raft_store_core::ClusterLevel::RELEASE_0_3 || tx.epoch::<ErasedOfRealm>(realm)?.is_none() {
@@ -50,7 +50,7 @@ pub fn readmit(tx: &mut Tx<'_>, realm: &RealmId, login: &str, caller: &Caller) -
     for erased in found {
         let pseudonym = erased.key.1;
         let row = ErasedUser { fingerprints: Vec::new(), readmitted_ms: tx.now().0, ..erased.row };
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<ErasedUsers>(erased.key, row)?;
         write_access.record_event(tx, "user.readmit", &pseudonym.to_string(), Value::Null)?;
         readmitted.push(pseudonym);

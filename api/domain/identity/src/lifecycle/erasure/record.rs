@@ -11,7 +11,7 @@ pub struct ErasedUser {
     /// Keyed hashes of the user's name, email addresses and other identifiers; empty after readmission.
     #[prost(bytes = "vec", repeated, tag = "1")]
     pub fingerprints: Vec<Vec<u8>>,
-    /// The keyed hash of the user's id. It is kept after readmission, so that nothing issued to them becomes valid
+    /// The keyed hash of the user's ID. It is kept after readmission, so that nothing issued to them becomes valid
     /// again.
     #[prost(bytes = "vec", tag = "2")]
     pub id_fingerprint: Vec<u8>,
@@ -47,7 +47,7 @@ pub struct RemovalCount {
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct UserTraces {
-    /// The user id.
+    /// The user ID.
     #[prost(bytes = "vec", tag = "1")]
     pub id: Vec<u8>,
     /// The user name; empty if the user had already been deleted.
@@ -62,7 +62,7 @@ pub struct UserTraces {
     /// The IP addresses that only this user came from, according to the audit log.
     #[prost(string, repeated, tag = "5")]
     pub ips: Vec<String>,
-    /// The ids of the user's registration requests, by which the audit log refers to them.
+    /// The IDs of the user's registration requests, by which the audit log refers to them.
     #[prost(bytes = "vec", repeated, tag = "6")]
     pub registration_requests: Vec<Vec<u8>>,
 }

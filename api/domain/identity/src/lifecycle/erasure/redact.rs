@@ -1,7 +1,7 @@
 //! Redacts the audit events that mention an erased user.
 //!
 //! The event itself is kept, with its time and its position in the chain. Events about the user lose only the user's
-//! id. Events caused by the user also lose the IP address, the certificate and the session.
+//! ID. Events caused by the user also lose the IP address, the certificate and the session.
 
 use std::net::IpAddr;
 
@@ -15,8 +15,8 @@ use crate::ids::RequestId;
 /// The members of an event's details that hold the actor's name in human-readable form.
 const AUTHOR_FIELDS: [&str; 2] = ["author", "left_out"];
 
-/// Returns an event's IP address, and whether the user caused the event. Also records the id of any registration
-/// request for the user's account, because later events mention only that id. Events must therefore be passed in order.
+/// Returns an event's IP address, and whether the user caused the event. Also records the ID of any registration
+/// request for the user's account, because later events mention only that ID. Events must therefore be passed in order.
 pub(super) fn inspect_origin(body: &[u8], identifiers: &mut UserIdentifiers) -> Option<(IpAddr, bool)> {
     let event: AuditEventBody<'_> = serde_json::from_slice(body).ok()?;
     let is_registration = event.changes.get("account").is_some_and(|account| *account == identifiers.id.to_string());
@@ -95,7 +95,7 @@ impl UserIdentifiers {
         self.ids().chain(ips).chain(authors).any(|text| memmem::find(body, text.as_bytes()).is_some())
     }
 
-    /// Replaces the user's id with the pseudonym everywhere, and their user name in author fields.
+    /// Replaces the user's ID with the pseudonym everywhere, and their user name in author fields.
     fn pseudonymise_json(&self, value: &mut Value, member: &str) {
         match value {
             Value::String(text) => {

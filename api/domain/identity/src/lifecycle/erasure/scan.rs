@@ -44,7 +44,7 @@ pub enum ErasureStep {
     Records,
     /// Deletes or pseudonymises these records of a table.
     Table(usize, Vec<Vec<u8>>),
-    /// Records the IP addresses that only this user came from, and the ids of their registration requests.
+    /// Records the IP addresses that only this user came from, and the IDs of their registration requests.
     Traces(Vec<IpAddr>, Vec<RequestId>),
     /// Replaces these audit events with their redacted bodies.
     Events(AuditChain, Vec<(u64, Vec<u8>)>),

@@ -12,10 +12,10 @@ use crate::user::{self, DeleteUserError, User, UserNotBefore};
 use crate::{TxResult, registration, reject};
 
 /// Erases a user, or the remaining traces of a deleted user. From the commit on they are absent everywhere, as after a
-/// deletion. The job removes the rest, and the audit log then refers to them as `pseudonym`, a fresh random id.
+/// deletion. The job removes the rest, and the audit log then refers to them as `pseudonym`, a fresh random ID.
 ///
 /// # Errors
-/// Inner: see [`DeleteUserError`]; nothing is written then.
+/// Inner error: see [`DeleteUserError`]; nothing is written then.
 pub fn erase(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -37,7 +37,7 @@ pub fn erase(
     }
     let row = found.as_ref().map(|user| user.row.clone()).unwrap_or_default();
     let erased = build_record(tx, realm, id, &row)?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ErasedUsers>((realm.clone(), pseudonym), erased)?;
     if let Some(user) = &found {
         user::write_tombstone(tx, user)?;

@@ -14,7 +14,7 @@ pub(crate) enum ErasureStatus {
     NotErased,
     /// The user was erased, and can return only if an administrator readmits them.
     Erased,
-    /// The user may return, even with their previous id.
+    /// The user may return, even with their previous ID.
     Readmitted,
 }
 
@@ -31,7 +31,7 @@ fn is_blocked(read: &impl Read, realm: &RealmId, fingerprint: UserFingerprint) -
     Ok(found.iter().any(|erased| erased.row.readmitted_ms == 0))
 }
 
-/// Checks whether a new account with this id and record would belong to an erased user.
+/// Checks whether a new account with this ID and record would belong to an erased user.
 pub(crate) fn erasure_status(
     read: &impl Read,
     realm: &RealmId,
@@ -51,7 +51,7 @@ pub(crate) fn erasure_status(
     Ok(if with_id.is_empty() { ErasureStatus::NotErased } else { ErasureStatus::Readmitted })
 }
 
-/// Whether this id belonged to an erased user who has not returned with it.
+/// Whether this ID belonged to an erased user who has not returned with it.
 pub(crate) fn is_erased(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
     let Some(hasher) = load_hasher_if_needed(read, realm)? else { return Ok(false) };
     let was_erased = !read.all::<ErasedWithFingerprint>(&(realm.clone(), hasher.hash_id(id)))?.is_empty();

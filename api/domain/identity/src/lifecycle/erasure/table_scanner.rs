@@ -36,7 +36,7 @@ pub(super) enum DeletionRule {
 pub(super) enum ClearOutcome {
     /// The record no longer mentions the user.
     Unchanged,
-    /// The user's id was replaced by the pseudonym.
+    /// The user's ID was replaced by the pseudonym.
     Pseudonymised,
     /// The record was deleted.
     Removed,
@@ -95,7 +95,7 @@ fn clear_record<T: Table>(
     if identifiers.is_id_in(key) {
         tx.delete::<T>(&typed_key)?;
     }
-    // Cannot fail with `Taken`: the record is unchanged except for a fresh id.
+    // Cannot fail with `DuplicateKeyError`: the record is unchanged except for a fresh ID.
     let _ = tx.put::<T>(T::Key::from_bytes(&identifiers.pseudonymise(key))?, row)?;
     Ok(ClearOutcome::Pseudonymised)
 }

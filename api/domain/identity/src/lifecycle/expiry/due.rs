@@ -46,7 +46,7 @@ pub fn postpone(
     let Some(state) = super::get(tx, realm, subject)? else { return Ok(None) };
     let Some(delay) = delay_ms(tx, realm, &state)?.filter(|delay| *delay != 0) else { return Ok(None) };
     let state = state.postponed_by(delay);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExpiryStates>((realm.clone(), subject.clone()), state.clone())?;
     Ok(Some(state))
 }

@@ -43,7 +43,7 @@ pub(crate) fn restart(tx: &mut Tx<'_>, (realm, id): &(RealmId, UserId), row: &mu
     let starts_grace = has_expired(row, now) && has_grace_period(tx, realm)?;
     if starts_grace {
         let state = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndDate, now.0);
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<ExpiryStates>((realm.clone(), LifecycleSubject::User(*id)), state)?;
     } else {
         super::delete(tx, realm, LifecycleSubject::User(*id))?;

@@ -1,7 +1,8 @@
 //! The expiry stage of an account or client: announced, suspended, or pending removal.
 //!
-//! An end date takes effect automatically. If the realm has a grace period, the user [keeps their access](is_in_grace_period)
-//! until a job suspends them. The stages, their emails and the job's decisions are in `woad-enrolment`.
+//! An end date takes effect automatically. If the realm has a grace period, the user [keeps their
+//! access](is_in_grace_period) until a job suspends them. The stages, their emails and the job's decisions are in
+//! `woad-enrolment`.
 
 mod due;
 mod grace;

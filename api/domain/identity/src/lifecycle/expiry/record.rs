@@ -84,7 +84,7 @@ pub struct ExpiryState {
     /// Whether the next stage has been approved, where approval was requested.
     #[prost(bool, tag = "5")]
     pub approved: bool,
-    /// The [id](MessageId) of the email that announced the stage; empty if there was no recipient.
+    /// The [ID](MessageId) of the email that announced the stage; empty if there was no recipient.
     #[prost(bytes = "vec", tag = "6")]
     message: Vec<u8>,
 }
@@ -96,7 +96,7 @@ impl ExpiryState {
         Self { stage: stage.stored(), cause: cause.stored(), since_ms, ..Self::default() }
     }
 
-    /// Records the deadline that the stage's email gives, and the email's id.
+    /// Records the deadline that the stage's email gives, and the email's ID.
     #[must_use]
     pub fn with_notice(self, until_ms: u64, message: Option<MessageId>) -> Self {
         Self { until_ms, message: message.map(|id| id.0.to_vec()).unwrap_or_default(), ..self }
@@ -123,7 +123,7 @@ impl ExpiryState {
         ExpiryCause::from_stored(self.cause)
     }
 
-    /// Returns the id of the email that announced the stage.
+    /// Returns the ID of the email that announced the stage.
     #[must_use]
     pub fn message(&self) -> Option<MessageId> {
         <[u8; 16]>::try_from(self.message.as_slice()).ok().map(MessageId)

@@ -23,7 +23,7 @@ impl LifecycleSubject {
 }
 
 impl fmt::Display for LifecycleSubject {
-    /// Writes the id.
+    /// Writes the ID.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::User(id) => id.fmt(f),

@@ -10,7 +10,7 @@ fn is_available(read: &impl Read) -> bool {
     read.level() >= GroupRequests::SINCE
 }
 
-/// Returns the request with this id.
+/// Returns the request with this ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -42,7 +42,7 @@ pub fn list_pending(view: &View<'_>, realm: &RealmId) -> Result<Vec<StoredRecord
     if is_available(view) { view.scan_index::<PendingByAge>(realm) } else { Ok(Vec::new()) }
 }
 
-/// Lists at most `limit` requests of a realm in any state, after `after`, ordered by id. Unguarded, so only for
+/// Lists at most `limit` requests of a realm in any state, after `after`, ordered by ID. Unguarded, so only for
 /// listings.
 ///
 /// # Errors

@@ -46,10 +46,10 @@ impl GroupRequestState {
 /// A member's request to join a group. Empty and zero mean "not set".
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct GroupRequest {
-    /// The id of the requesting user.
+    /// The ID of the requesting user.
     #[prost(bytes = "vec", tag = "1")]
     pub user: Vec<u8>,
-    /// The id of the group.
+    /// The ID of the group.
     #[prost(bytes = "vec", tag = "2")]
     pub group: Vec<u8>,
     /// A [`GroupRequestState`].
@@ -83,7 +83,7 @@ impl GroupRequest {
     /// Returns the requesting user.
     ///
     /// # Errors
-    /// When the record holds no valid id.
+    /// When the record holds no valid ID.
     pub fn user(&self) -> Result<UserId, AbortError> {
         decode_id(&self.user).map(UserId)
     }
@@ -91,7 +91,7 @@ impl GroupRequest {
     /// Returns the requested group.
     ///
     /// # Errors
-    /// When the record holds no valid id.
+    /// When the record holds no valid ID.
     pub fn group(&self) -> Result<GroupId, AbortError> {
         decode_id(&self.group).map(GroupId)
     }
@@ -106,7 +106,7 @@ impl GroupRequest {
     }
 }
 
-/// Requests by realm and id.
+/// Requests by realm and ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct GroupRequests;
 

@@ -14,7 +14,7 @@ use crate::{TxResult, client, reject, user};
 /// means until it is revoked.
 ///
 /// # Errors
-/// Inner: the consent would have no effect; nothing is written then.
+/// Inner error: the consent would have no effect; nothing is written then.
 pub fn create_consent(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! Imports data from another server, preserving its ids, times and secrets. Only operators may import, and no emails
+//! Imports data from another server, preserving its IDs, times and secrets. Only operators may import, and no emails
 //! are sent.
 //!
 //! Objects that need no special handling, such as groups and policies, are created by the usual functions. Nothing is

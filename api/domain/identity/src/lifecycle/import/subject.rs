@@ -11,7 +11,7 @@ use crate::{TxResult, reject};
 /// Makes the clients of this sector know the user by this subject from now on.
 ///
 /// # Errors
-/// Inner: the subject belongs to another user, or the user already has another subject; nothing is written then.
+/// Inner error: the subject belongs to another user, or the user already has another subject; nothing is written then.
 pub fn set_pairwise_subject(
     tx: &mut Tx<'_>,
     (realm, ledger): (&RealmId, &ImportLedger),

@@ -40,7 +40,7 @@ pub struct ImportedRefreshToken {
 /// Creates a refresh family for the token.
 ///
 /// # Errors
-/// Inner: the token has expired, or would have been revoked here; nothing is written then.
+/// Inner error: the token has expired, or would have been revoked here; nothing is written then.
 pub fn create_refresh_token(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -79,7 +79,7 @@ pub fn create_refresh_token(
         // INDIGO IAM lets each refresh choose its audience.
         audience_open: true,
         auth_time_ms: if imported.exchanged { 0 } else { imported.issued_ms.min(now) },
-        born_revision: tx.revision().0,
+        created_revision: tx.revision().0,
         actors: imported.exchanged.then(|| imported.client.to_string()).into_iter().collect(),
         ..Grant::default()
     };

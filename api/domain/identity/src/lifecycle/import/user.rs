@@ -16,7 +16,7 @@ use crate::{TxResult, expiry, reject};
 /// A user exported from another server. Times are in milliseconds; zero means unknown or never.
 #[derive(Clone, Debug)]
 pub struct ImportedUser {
-    /// The user id, which is preserved.
+    /// The user ID, which is preserved.
     pub id: UserId,
     /// The user's fields.
     pub fields: UserPatch,
@@ -46,7 +46,7 @@ impl ImportedUser {
 /// values that were dropped or changed.
 ///
 /// # Errors
-/// Inner: see [`CreateUserError`]; nothing is written then.
+/// Inner error: see [`CreateUserError`]; nothing is written then.
 pub fn create_user(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

@@ -15,7 +15,7 @@ fn is_available(read: &impl Read) -> bool {
     read.level() >= RegistrationRequests::SINCE
 }
 
-/// Returns the request with this id.
+/// Returns the request with this ID.
 ///
 /// # Errors
 /// When storage fails.

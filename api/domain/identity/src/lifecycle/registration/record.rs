@@ -101,7 +101,7 @@ pub struct RegistrationRequest {
     /// The invitation that the request responds to.
     #[prost(bytes = "vec", tag = "11")]
     pub invitation: Vec<u8>,
-    /// The id that the account has, or will have.
+    /// The ID that the account has, or will have.
     #[prost(bytes = "vec", tag = "12")]
     pub account: Vec<u8>,
     /// A [`RequestStatus`].
@@ -119,7 +119,7 @@ pub struct RegistrationRequest {
     /// The expiry of the record; zero if it is kept until the request is decided.
     #[prost(uint64, tag = "17")]
     pub ends_ms: u64,
-    /// The outbox id of the last email to the applicant.
+    /// The outbox ID of the last email to the applicant.
     #[prost(bytes = "vec", tag = "18")]
     pub message: Vec<u8>,
     /// Whether the applicant has verified the email address through the emailed link.
@@ -154,10 +154,10 @@ impl RegistrationRequest {
         found.ok_or_else(|| AbortError::corrupt("status of a registration request"))
     }
 
-    /// Returns the id that the account has, or will have.
+    /// Returns the ID that the account has, or will have.
     ///
     /// # Errors
-    /// When the record holds no valid id.
+    /// When the record holds no valid ID.
     pub fn account(&self) -> Result<UserId, AbortError> {
         decode_id(&self.account, "account of a registration request").map(UserId)
     }
@@ -166,7 +166,7 @@ impl RegistrationRequest {
     /// for all of them may decide the request.
     ///
     /// # Errors
-    /// When the record holds an invalid id.
+    /// When the record holds an invalid ID.
     pub fn groups(&self) -> Result<Vec<GroupId>, AbortError> {
         self.groups.iter().map(|group| decode_id(group, "group of a registration request").map(GroupId)).collect()
     }
@@ -174,7 +174,7 @@ impl RegistrationRequest {
     /// Returns the invitation that the request responds to.
     ///
     /// # Errors
-    /// When the record holds an invalid id.
+    /// When the record holds an invalid ID.
     pub fn invitation(&self) -> Result<Option<InvitationId>, AbortError> {
         let is_set = !self.invitation.is_empty();
         is_set
@@ -182,10 +182,10 @@ impl RegistrationRequest {
             .transpose()
     }
 
-    /// Returns the id of the last email to the applicant.
+    /// Returns the ID of the last email to the applicant.
     ///
     /// # Errors
-    /// When the record holds an invalid id.
+    /// When the record holds an invalid ID.
     pub fn message(&self) -> Result<Option<MessageId>, AbortError> {
         let is_set = !self.message.is_empty();
         is_set.then(|| decode_id(&self.message, "message of a registration request").map(MessageId)).transpose()
@@ -194,7 +194,7 @@ impl RegistrationRequest {
     /// Returns the existing member who may be the applicant, and was asked to confirm it.
     ///
     /// # Errors
-    /// When the record holds an invalid id.
+    /// When the record holds an invalid ID.
     pub fn member(&self) -> Result<Option<UserId>, AbortError> {
         let is_set = !self.member.is_empty();
         is_set.then(|| decode_id(&self.member, "member of a registration request").map(UserId)).transpose()
@@ -203,7 +203,7 @@ impl RegistrationRequest {
     /// Returns the member who decided the request.
     ///
     /// # Errors
-    /// When the record holds an invalid id.
+    /// When the record holds an invalid ID.
     pub fn decided_by(&self) -> Result<Option<UserId>, AbortError> {
         let is_set = !self.decided_by.is_empty();
         is_set.then(|| decode_id(&self.decided_by, "decider of a registration request").map(UserId)).transpose()
@@ -216,7 +216,7 @@ impl RegistrationRequest {
     }
 }
 
-/// Registration requests by realm and id.
+/// Registration requests by realm and ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RegistrationRequests;
 

@@ -101,7 +101,7 @@ pub fn store_key_if_absent(
         return Ok(TxDecision::NoWrite(Some(key)));
     }
     let SealedValue(sealed) = tx.seal::<FederationKeys>(realm, pkcs8)?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<FederationKeys>(realm.clone(), FederationKey { sealed })?;
     Ok(TxDecision::Commit(EntityKey::parse(pkcs8)))
 }

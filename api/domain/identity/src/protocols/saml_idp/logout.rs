@@ -80,6 +80,7 @@ enum LogoutDestination {
     /// A URL.
     At(String),
     /// The client that requested the logout, with the ID of its request and its relay state.
+    #[serde(rename = "Answer")]
     Response(String, String, String),
 }
 
@@ -210,7 +211,7 @@ fn find_target_session(
 /// this name ID.
 ///
 /// # Errors
-/// Inner: see [`SamlRequestError`]. Outer: when storage fails.
+/// Inner error: see [`SamlRequestError`]. Outer error: when storage fails.
 pub fn handle_request(
     tx: &mut Tx<'_>,
     (realm, idp): (&StoredRecord<Realms>, &LocalIdp),
@@ -247,4 +248,21 @@ pub fn handle_request(
         }
     }
     Ok(TxDecision::NoWrite(Ok(LogoutRound { left: Vec::new(), end })))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The browser carries a round from node to node, also between releases during an upgrade.
+    #[test]
+    fn round_keeps_its_released_json() {
+        for json in [
+            r#"{"left":[["wiki","name","format","index"]],"end":{"Answer":["portal","_1","state"]}}"#,
+            r#"{"left":[],"end":{"At":"/logout"}}"#,
+        ] {
+            let round: LogoutRound = serde_json::from_str(json).unwrap();
+            assert_eq!(serde_json::to_string(&round).unwrap(), json);
+        }
+    }
 }

@@ -55,7 +55,8 @@ pub fn load_provider(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<O
     }))
 }
 
-/// Stores a key from [`SamlKeyPairs::generate`] unless the realm already has one. The cluster's upgrade must be finalised.
+/// Stores a key from [`SamlKeyPairs::generate`] unless the realm already has one. The cluster's upgrade must be
+/// finalised.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -64,7 +65,7 @@ pub fn store_key_if_absent(tx: &mut Tx<'_>, realm: &RealmId, pem: &str) -> Resul
         return Ok(TxDecision::NoWrite(()));
     }
     let SealedValue(sealed) = tx.seal::<SamlKeys>(realm, pem.as_bytes())?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<SamlKeys>(realm.clone(), SamlKey { sealed })?;
     Ok(TxDecision::Commit(()))
 }

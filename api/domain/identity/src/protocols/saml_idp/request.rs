@@ -138,7 +138,7 @@ fn build_authorization_url(
 /// nothing, because [`redeem`](super::redeem) checks the login against the original request.
 ///
 /// # Errors
-/// Inner: see [`SamlRequestError`]. Outer: when storage fails.
+/// Inner error: see [`SamlRequestError`]. Outer error: when storage fails.
 pub fn begin_login(
     read: &impl Read,
     realm: &StoredRecord<Realms>,

@@ -51,7 +51,8 @@ pub struct SignerImport {
 }
 
 /// Imports a certificate. It signs immediately if the VO has no signer yet, or has one with the same subject and
-/// issuer. Otherwise it waits for [`switch`](super::switch), because sites reject it until they have its `.lsc` file.
+/// issuer. Otherwise it waits for [`switch_signer`](super::switch_signer), because sites reject it until they have its
+/// `.lsc` file.
 ///
 /// # Errors
 /// Returns [`VoError`] as the inner error, in which case nothing is written.

@@ -40,8 +40,8 @@ pub enum MemberListError {
     FqanNotFound,
 }
 
-/// Lists the members who currently have access, for a site, if the VO's settings allow it. `filter` is a group or a role,
-/// and defaults to the whole VO. Examines at most `limit` users, starting after `after`.
+/// Lists the members who currently have access, for a site, if the VO's settings allow it. `filter` is a group or a
+/// role, and defaults to the whole VO. Examines at most `limit` users, starting after `after`.
 ///
 /// # Errors
 /// Returns [`MemberListError`] as the inner error, and the outer error when storage fails.

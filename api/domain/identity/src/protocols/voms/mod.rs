@@ -1,8 +1,9 @@
 //! VOMS: tells grid sites about a realm's users through attribute certificates instead of tokens.
 //!
-//! A virtual organisation (VO) exposes the top-level group that has the VO's name, and its descendants. [`attributes`]
-//! decides which attributes a certificate's holder may get; [`Fqan`] is the only place where groups become FQANs
-//! (*fully qualified attribute names*). Each VO has its own signer: a sealed RSA key and its certificate.
+//! A virtual organisation (VO) exposes the top-level group that has the VO's name, and its descendants.
+//! [`resolve_attributes`] decides which attributes a certificate's holder may get; [`Fqan`] is the only place where
+//! groups become FQANs (*fully qualified attribute names*). Each VO has its own signer: a sealed RSA key and its
+//! certificate.
 
 mod attributes;
 mod create;

@@ -26,7 +26,7 @@ pub(crate) fn copy_latest_signers(
             }
             differs = true;
             match latest {
-                // Cannot fail with `Taken`: the table has no unique index.
+                // Cannot fail with `DuplicateKeyError`: the table has no unique index.
                 Some(latest) => drop(tx.put::<VoSigners>(latest.key, latest.row)?),
                 None => drop(tx.delete::<VoSigners>(&(realm.clone(), vo.key.1.clone(), slot))?),
             }

@@ -48,7 +48,7 @@ pub(super) fn put_signer(
     let record_key = (vo.key.0.clone(), vo.key.1.clone(), slot);
     let key = key.to_pkcs8().map_err(|_| AbortError::corrupt("key of a VO"))?;
     let SealedValue(private_key) = tx.seal::<VoSigners>(&record_key, &key)?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<VoSigners>(record_key, VoSigner { private_key, ..row })?;
     Ok(())
 }

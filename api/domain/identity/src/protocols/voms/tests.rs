@@ -20,8 +20,9 @@ pub(super) fn vo_name(text: &str) -> VoName {
     VoName::parse(text).unwrap()
 }
 
-/// A realm with the VO `cms` and the groups of [`TokenFixture::with_default_realm`]. Alice is in `cms`, and in the optional groups
-/// `cms/uscms` and `cms/ALARM`. Also under `cms` are `prod` (4) with the role `pilot` (5), and the role `VO-Admin` (6).
+/// A realm with the VO `cms` and the groups of [`TokenFixture::with_default_realm`]. Alice is in `cms`, and in the
+/// optional groups `cms/uscms` and `cms/ALARM`. Also under `cms` are `prod` (4) with the role `pilot` (5), and the role
+/// `VO-Admin` (6).
 pub(super) struct VoFixture(TokenFixture);
 
 impl std::ops::Deref for VoFixture {

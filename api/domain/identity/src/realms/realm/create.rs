@@ -82,7 +82,7 @@ impl ClassifiedError for CreateRealmError {
     }
 }
 
-/// Creates a realm with its initial keys and secrets. `keys` holds one key from [`keys::generate`] for each of
+/// Creates a realm with its initial keys and secrets. `keys` holds one key from [`keys::generate()`] for each of
 /// [`SigningAlg::REQUIRED`], and `client_secret_key` is fresh random data.
 ///
 /// # Errors

@@ -66,7 +66,7 @@ pub(super) fn set(tx: &mut Tx<'_>, realm: &RealmId, png: &[u8]) -> Result<Result
     if get_logo(tx, realm)?.is_some_and(|stored| stored.row.png == png) {
         return Ok(Ok(false));
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Logos>(realm.clone(), Logo { png: png.to_vec() })?;
     Ok(Ok(true))
 }

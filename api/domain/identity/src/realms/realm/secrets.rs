@@ -39,7 +39,7 @@ impl Table for RealmSecrets {
 
 pub(crate) fn store(tx: &mut Tx<'_>, realm: &RealmId, client_secret_key: &[u8]) -> Result<(), AbortError> {
     let SealedValue(client_secret_key) = tx.seal::<RealmSecrets>(realm, client_secret_key)?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RealmSecrets>(realm.clone(), RealmSecret { client_secret_key })?;
     Ok(())
 }

@@ -33,7 +33,7 @@ pub struct RestoreInfo {
 
 /// Revokes everything issued after the restore point, and records the restore in the cluster's audit chain.
 ///
-/// The cluster level must be at least [`ScopePolicyLevel::BACKUPS`](raft_store_core::Level::BACKUPS).
+/// The cluster level must be at least [`ClusterLevel::BACKUPS`](raft_store_core::ClusterLevel::BACKUPS).
 ///
 /// # Errors
 /// When storage fails, or when the new incarnation is not higher than that of the restore point, or is more than about
@@ -74,7 +74,7 @@ pub(super) fn record_in_realm(tx: &mut Tx<'_>, realm: &RealmId, info: &RestoreIn
 }
 
 fn put_past_incarnation(tx: &mut Tx<'_>, incarnation: u64, row: PastIncarnation) -> Result<(), AbortError> {
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<PastIncarnations>(incarnation, row)?;
     Ok(())
 }

@@ -27,7 +27,8 @@ fn load_events(past: &View<'_>, last: &View<'_>, chain: &AuditChain) -> Result<(
     Ok((all, kept_after > from))
 }
 
-/// Returns the [`collect_revocations`] in the audit chains of the cluster and of each realm that exists at the restore point.
+/// Returns the [`collect_revocations`] in the audit chains of the cluster and of each realm that exists at the restore
+/// point.
 ///
 /// # Errors
 /// When storage fails, or an event is malformed.

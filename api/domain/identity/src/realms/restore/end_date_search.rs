@@ -167,7 +167,7 @@ fn hold_account(tx: &mut Tx<'_>, key: &(RealmId, UserId), end_ms: u64, extended_
         return Ok(false);
     };
     let row = user::User { end_time_ms: extended_ms, ..user.row };
-    // Cannot fail with `Taken`: neither a name nor an identity changed.
+    // Cannot fail with `DuplicateKeyError`: neither a name nor an identity changed.
     let _ = tx.put::<Users>(key.clone(), row)?;
     store_held_date(tx, (key.0.clone(), key.1, ROOT), end_ms, extended_ms)
 }
@@ -178,7 +178,7 @@ fn hold_membership(tx: &mut Tx<'_>, stored: &StoredRecord<Memberships>, extended
     if now.is_some_and(|now| now.row != stored.row) || user::get(tx, &stored.key.0, stored.key.1)?.is_none() {
         return Ok(false);
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Memberships>(stored.key.clone(), Membership { ends_ms: extended_ms, ..stored.row.clone() })?;
     store_held_date(tx, stored.key.clone(), stored.row.ends_ms, extended_ms)
 }
@@ -191,7 +191,7 @@ fn store_held_date(
 ) -> Result<bool, AbortError> {
     record(tx, "held_end_date.hold", &key, end_ms, &Caller::system())?;
     let held_ms = tx.now().0;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<HeldEndDates>(key, HeldEndDate { end_ms, held_ms, extended_ms, inherited_ms: 0 })?;
     Ok(true)
 }

@@ -4,8 +4,8 @@
 //! If it applied, users would lose their access on an outdated date. It is therefore moved to a list, from which an
 //! operator applies or drops it. Roles have their own list ([`HeldRoleEnds`]).
 //!
-//! The dates of a user who has a role also limit that role, so they follow the rule for roles: they are held only if they were
-//! extended after the restore point, and the extension applies meanwhile.
+//! The dates of a user who has a role also limit that role, so they follow the rule for roles: they are held only if
+//! they were extended after the restore point, and the extension applies meanwhile.
 
 use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
 
@@ -74,7 +74,8 @@ pub fn apply_held_end_date(
 /// The current status of the account, membership or role of a held date.
 #[derive(Clone, Copy, Debug)]
 pub struct HeldEndDateStatus {
-    /// The end date that is in effect; zero if there is none, and `None` if the account, membership or role was removed.
+    /// The end date that is in effect; zero if there is none, and `None` if the account, membership or role was
+    /// removed.
     pub current_end_ms: Option<u64>,
     /// Whether it was removed or given another end date since the restore, so that the held date no longer applies.
     pub is_superseded: bool,

@@ -20,7 +20,7 @@ pub struct ExtractOmissions {
     pub group: Vec<&'static str>,
 }
 
-/// Returns the omitted tables of each realm, by realm id.
+/// Returns the omitted tables of each realm, by realm ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -45,11 +45,11 @@ pub fn extract_omissions(view: &View<'_>) -> Result<BTreeMap<String, ExtractOmis
 /// A change after the restore point that narrowed one user's access, in records that an extract writes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LaterRestriction {
-    /// The realm's id.
+    /// The realm's ID.
     pub realm: String,
-    /// The user's id.
+    /// The user's ID.
     pub user: String,
-    /// The group's id, if the change is about a membership or a manager.
+    /// The group's ID, if the change is about a membership or a manager.
     pub group: Option<String>,
     /// The change, with its author if that is known.
     pub change: String,

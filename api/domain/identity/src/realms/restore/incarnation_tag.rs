@@ -1,5 +1,5 @@
-//! Distinguishes the access tokens of clusters that have the same signing keys and the same incarnation: two restores of one
-//! backup, or two recoveries from different survivors (ADR 0058).
+//! Distinguishes the access tokens of clusters that have the same signing keys and the same incarnation: two restores
+//! of one backup, or two recoveries from different survivors (ADR 0058).
 
 use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Tx};
 
@@ -11,7 +11,8 @@ use crate::token::Jti;
 /// A transaction may run on a lagging follower.
 const MAX_LAG: u64 = 16_000;
 
-/// Random bytes that a restore or recovery generates. The random part of each `jti` that the new cluster issues begins with them.
+/// Random bytes that a restore or recovery generates. The random part of each `jti` that the new cluster issues begins
+/// with them.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct IncarnationTag {
     /// Four bytes. They are not secret: the signature protects the `jti`.
@@ -50,14 +51,14 @@ impl Table for IncarnationTags {
     const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 }
 
-/// Stores the tag of an incarnation that has not issued any token yet. Does nothing at a cluster level at which nodes of release
-/// 0.3 may join, because their tokens would lack the tag.
+/// Stores the tag of an incarnation that has not issued any token yet. Does nothing at a cluster level at which nodes
+/// of release 0.3 may join, because their tokens would lack the tag.
 ///
 /// # Errors
 /// When storage fails.
 pub fn tag_incarnation(tx: &mut Tx<'_>, incarnation: u64, tag: &IncarnationTag) -> Result<(), AbortError> {
     if tx.level() >= IncarnationTags::SINCE {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<IncarnationTags>(incarnation, tag.clone())?;
     }
     Ok(())

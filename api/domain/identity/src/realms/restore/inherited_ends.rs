@@ -24,8 +24,8 @@ pub(crate) struct InheritedEnd {
     pub(crate) new_ms: u64,
 }
 
-/// Keeps the held dates of these memberships pending. Otherwise `apply_held` would treat an inherited end date as a
-/// renewal, and the membership would last as long as the parent's.
+/// Keeps the held dates of these memberships pending. Otherwise `apply_held_end_date` would treat an inherited end date
+/// as a renewal, and the membership would last as long as the parent's.
 pub(crate) fn keep_held_dates(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -39,7 +39,7 @@ pub(crate) fn keep_held_dates(
     }
     for end in ends {
         if let Some(held) = pending_held_date(tx, &(realm.clone(), user, end.group), end.old_ms)? {
-            // Cannot fail with `Taken`: the table has no unique index.
+            // Cannot fail with `DuplicateKeyError`: the table has no unique index.
             let _ = tx.put::<HeldEndDates>(held.key, HeldEndDate { inherited_ms: end.new_ms, ..held.row })?;
         }
     }
@@ -59,7 +59,7 @@ pub(crate) fn copy_held_date(
     for parent in new_parents {
         let key = (moved.0.clone(), moved.1, *parent);
         record(tx, "held_end_date.hold", &key, held.row.end_ms, caller)?;
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<HeldEndDates>(key, held.row.clone())?;
     }
     Ok(())

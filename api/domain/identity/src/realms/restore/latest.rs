@@ -52,7 +52,7 @@ pub(super) fn copy_records<'a, T: Table>(past: &View<'_>, last: &'a View<'a>) ->
 pub(crate) fn copy_scim_accounts<'a>(past: &View<'_>, last: &'a View<'a>) -> StepsResult<'a> {
     let mut ledgers = BTreeSet::new();
     for target in past.scan::<Subscriptions>(&(), None, usize::MAX)? {
-        // Ids that another server has assigned would identify the wrong accounts at this one.
+        // IDs that another server has assigned would identify the wrong accounts at this one.
         if last.get::<Subscriptions>(&target.key)?.is_none_or(|newest| newest.row.url == target.row.url) {
             ledgers.insert((target.key.0.clone(), subscription::ledger_key(&target)));
         }

@@ -1,4 +1,5 @@
-//! The declaration of what a restore, a scrubbed copy and an extract do to a table. Each table has one in [`tables`](mod@crate::tables).
+//! The declaration of what a restore, a scrubbed copy and an extract do to a table. Each table has one in
+//! [`tables`](mod@crate::tables).
 
 use raft_store_core::{AbortError, IndexId, IndexSet, Key as _, SetId, SetList, Table, TableId, Tx, View};
 
@@ -29,7 +30,8 @@ pub(crate) enum OnRestore<T: Table> {
     Repeat,
     /// Changes that narrowed access and are not repeated are listed for the operator.
     List(Comparator<T>),
-    /// Records that were written after the restore point are copied from the last state. Keys must begin with the realm.
+    /// Records that were written after the restore point are copied from the last state. Keys must begin with the
+    /// realm.
     KeepLatest,
     /// Like [`Self::KeepLatest`], with a function that selects or adapts the records.
     KeepLatestBy(LatestPlanner),

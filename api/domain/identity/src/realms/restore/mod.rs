@@ -21,11 +21,11 @@
 //!
 //! # Revoked access
 //!
-//! [`revocations_since`] reads the audit events after the restore point, [`summary`] lists the revocations that are
-//! still in effect, and [`Revocations::without_author`] excludes the changes of one author. A [`RestorePlan`] adds what
-//! each table declares in [`tables`](mod@crate::tables): the restrictions that are reverted, the deadlines that are put
-//! on hold, and the records that come from the last state. All of this happens before anything is written;
-//! [`RestorePlan::steps`] are the transactions of the new incarnation.
+//! [`revocations_since`] reads the audit events after the restore point, [`summarise_revocations`] lists the
+//! revocations that are still in effect, and [`Revocations::without_author`] excludes the changes of one author. A
+//! [`RestorePlan`] adds what each table declares in [`tables`](mod@crate::tables): the restrictions that are reverted,
+//! the deadlines that are put on hold, and the records that come from the last state. All of this happens before
+//! anything is written; [`RestorePlan::steps`] are the transactions of the new incarnation.
 //!
 //! The state at the restore point must be viewed at the time of that point, and the last state at its own time.
 //! Otherwise records that have expired since would not be visible.

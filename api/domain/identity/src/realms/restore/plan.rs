@@ -75,7 +75,7 @@ impl RestorePlan {
     }
 
     /// Returns the transactions of the restored cluster, in order. The cluster level must be
-    /// [`ScopePolicyLevel::RELEASE_0_4`](raft_store_core::Level::RELEASE_0_4) or higher.
+    /// [`ClusterLevel::RELEASE_0_4`](raft_store_core::ClusterLevel::RELEASE_0_4) or higher.
     ///
     /// # Errors
     /// When storage fails.

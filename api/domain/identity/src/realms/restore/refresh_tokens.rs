@@ -75,7 +75,7 @@ pub fn copy_refresh_families(tx: &mut Tx<'_>, last: &impl Read, step: &[FamilyKe
         if last_revoked.is_some() && last_revoked != tokens_revoked_at(tx, key)? {
             token::revoke_grant_tokens(tx, &key.0, key.1)?;
         }
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<RefreshFamilies>(key.clone(), family.row)?;
         copied += 1;
     }

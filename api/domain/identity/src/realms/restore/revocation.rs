@@ -138,12 +138,12 @@ impl fmt::Display for RevocationTarget {
     }
 }
 
-/// One revocation of access. There may be millions, so it takes only 88 bytes, plus the id of a token or a client.
+/// One revocation of access. There may be millions, so it takes only 88 bytes, plus the ID of a token or a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Revocation {
     /// The kind of access that was revoked.
     pub kind: RevocationKind,
-    /// The realm's id; empty for the cluster.
+    /// The realm's ID; empty for the cluster.
     pub realm: Arc<str>,
     /// The target of the revocation.
     pub object: RevocationTarget,

@@ -1,8 +1,8 @@
 //! End dates of roles that are held after a restore.
 //!
-//! A role that was extended after the restore point keeps the extension, and its earlier end date waits for an operator. A
-//! role never lasts longer than the last state allowed: a restore must not make a temporary administrator permanent.
-//! With `--leave-out` no extension is kept, since it may be an intruder's.
+//! A role that was extended after the restore point keeps the extension, and its earlier end date waits for an
+//! operator. A role never lasts longer than the last state allowed: a restore must not make a temporary administrator
+//! permanent. With `--leave-out` no extension is kept, since it may be an intruder's.
 
 use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Table, TableId, Tx, TxDecision, View};
 use serde_json::json;
@@ -83,7 +83,7 @@ impl AnyRoleGrant {
         allowed: &WriteAccess<'_>,
     ) -> Result<(), AbortError> {
         let is_user = matches!(holder, RoleHolder::User(_));
-        // Neither can fail with `Taken`: the tables have no unique index.
+        // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
         let (event_name, starts_ms) = match self {
             Self::Administrative(role, row) => {
                 let _ = tx.put::<RoleGrants>((realm.clone(), *holder, *role), RoleGrant { ends_ms, ..*row })?;
@@ -143,7 +143,7 @@ fn hold_if_extended(
         }
         grant.put(tx, &key, extended_ms, &WriteAccess::from_verified_secret(&key.0, &Caller::system()))?;
         let held_ms = tx.now().0;
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         tx.put::<HeldRoleEnds>(key.clone(), HeldRoleEnd { end_ms, held_ms, extended_ms }).map(drop)
     }));
     Ok(())
@@ -174,7 +174,9 @@ pub(super) fn plan_extended_app_roles(states: &StateComparison<'_>) -> Result<Ho
             // A role that was deleted and defined again, or granted again for a later period, was not extended.
             let starts_ms = row.starts_ms.max(states.last.now().0);
             let newest = states.last.get::<RoleAssignments>(&key)?;
-            let newest = newest.filter(|newest| newest.row.born == row.born && newest.row.starts_ms <= starts_ms);
+            let newest = newest.filter(|newest| {
+                newest.row.created_revision == row.created_revision && newest.row.starts_ms <= starts_ms
+            });
             let (realm, holder, role) = key;
             let key = (realm, holder, AnyRole::Application(role.clone()));
             hold_if_extended(

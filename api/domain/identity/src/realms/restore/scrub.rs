@@ -1,8 +1,8 @@
 //! Creates a scrubbed copy for testing, whose records identify no user and grant no access.
 //!
 //! [`scrub_steps`] rewrites the tables that [`tables`](mod@crate::tables) declares as rewritten. The state is then
-//! copied, keeping only the records that [`Stays`](super::Stays) accepts. The keys and secrets that a realm needs are
-//! stored by [`renew`](super::renew).
+//! copied, keeping only the records that [`ScrubFilter`](super::ScrubFilter) accepts. The keys and secrets that a realm
+//! needs are stored by [`store_realm_secrets`](super::store_realm_secrets).
 
 use raft_store_core::{
     AbortError, ClusterLevel, IndexSet as _, Key as _, Read as _, SetList as _, StoredRecord, Table, View,

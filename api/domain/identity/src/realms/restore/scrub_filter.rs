@@ -8,7 +8,7 @@ use raft_store_core::{Index, Key as _, KeyReader, RecordSet as _};
 use crate::tables::LIFECYCLES;
 use crate::user::{UserByEmail, UsersWithEmail};
 
-/// Tables, indexes and sets with lower ids belong to the store, which decides for itself which of their records to
+/// Tables, indexes and sets with lower IDs belong to the store, which decides for itself which of their records to
 /// keep.
 const FIRST_DOMAIN_ID: u16 = 100;
 /// The number of bytes before the record's key in an expiry index entry: the kind and the timestamp.
@@ -54,7 +54,7 @@ impl ScrubFilter {
                 id < FIRST_DOMAIN_ID || self.indexes.contains(&id)
             }
             // A set without its epoch is treated as empty, and an epoch outlives its set. These epochs are keyed by the
-            // hash of an email address, which may be a user's former one. All others are keyed by ids.
+            // hash of an email address, which may be a user's former one. All others are keyed by IDs.
             KeyKind::Epoch if id == UsersWithEmail::ID.0 => self.emails.contains(layout::typed_part(key)),
             KeyKind::Epoch => id < FIRST_DOMAIN_ID || self.sets.contains(&id),
             KeyKind::Expiry => key.get(EXPIRY_PREFIX_LEN..).is_some_and(|record| self.should_copy(record)),

@@ -119,7 +119,7 @@ fn revoked_application_role_stays_revoked() {
         let changes = serde_json::json!({ "role": "staff" });
         crate::domain::record_event(
             tx,
-            &crate::domain::access_from_verified_secret(&vo(), &root()),
+            &crate::domain::unchecked_access(&vo(), &root()),
             "user.withdraw_app_role",
             &ANNA.to_string(),
             changes,

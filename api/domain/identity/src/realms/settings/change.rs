@@ -101,7 +101,7 @@ pub fn roll_back(
     write_version(tx, newest, previous.row.settings()?, &previous.row.settings, "settings.roll_back", caller)
 }
 
-/// Saves the id that the first backup left at the target `to`. This creates no new version, because no operator changed
+/// Saves the ID that the first backup left at the target `to`. This creates no new version, because no operator changed
 /// anything. Returns whether the schedule now has this mark: `false` if it has another target by now, or already had
 /// another mark.
 ///
@@ -126,7 +126,7 @@ pub fn save_backup_mark(
     let bytes = encode(&settings, &newest.row.settings)?;
     let version = newest.row.version.to_string();
     event::record(tx, &AuditChain::Cluster, "settings.note_mark", &version, json!({ "mark": mark }), caller)?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<LatestSettings>((), SettingsVersion { settings: bytes, ..newest.row })?;
     Ok(TxDecision::Commit(true))
 }
@@ -183,7 +183,7 @@ fn write_version(
     // The result of a restore drill does not apply to another target.
     let drill = newest.drill.take().filter(|_| target(&old) == target(&settings));
     let row = SettingsVersion { version, changed_ms: tx.now().0, author, settings: encode(&settings, base)?, drill };
-    // Neither can fail with `Taken`: the tables have no unique index.
+    // Neither can fail with `DuplicateKeyError`: the tables have no unique index.
     if newest.version > 0 {
         let _ = tx.put::<PreviousSettings>(newest.version, newest)?;
     }

@@ -85,7 +85,7 @@ pub fn save_drill_result(
     let drill = LastDrill { ended_ms: now, failure: failure.to_owned(), succeeded_ms };
     let changes = json!({ "restorable": failure.is_empty(), "fault": failure });
     event::record(tx, &AuditChain::Cluster, "backup.drill", backup, changes, caller)?;
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<LatestSettings>((), SettingsVersion { drill: Some(drill), ..newest.row })?;
     Ok(TxDecision::Commit(()))
 }

@@ -44,7 +44,7 @@ pub struct BackupSchedule {
     /// The full path, on every node, of a file with the credentials for the backup target; empty if there is none.
     #[prost(string, tag = "8")]
     pub credentials_file: String,
-    /// The id that the first backup left at the target, by which nodes recognise the target; empty if there is none
+    /// The ID that the first backup left at the target, by which nodes recognise the target; empty if there is none
     /// yet.
     #[prost(string, tag = "9")]
     pub mark: String,

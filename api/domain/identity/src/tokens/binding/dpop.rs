@@ -93,7 +93,7 @@ impl DpopProof {
     /// it would be accepted. The transaction must commit before the caller relies on the result.
     ///
     /// # Errors
-    /// Inner: see [`DpopError`]. Outer: when storage fails.
+    /// Inner error: see [`DpopError`]. Outer error: when storage fails.
     pub fn consume(
         &self,
         tx: &mut Tx<'_>,

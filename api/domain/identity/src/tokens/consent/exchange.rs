@@ -21,7 +21,7 @@ impl ExchangeRecord {
         Grant {
             client_id: client.to_string(),
             user: user.0.to_vec(),
-            born_revision: self.born_revision,
+            created_revision: self.created_revision,
             ..Grant::default()
         }
     }
@@ -62,9 +62,9 @@ pub(crate) fn record(
         scope: merge_scopes(&scopes, &recorded).to_string(),
         since_ms: tx.now().0,
         until_ms: expires_ms.saturating_add(EXPIRY_MARGIN_MS),
-        born_revision: new_grant.born_revision,
+        created_revision: new_grant.created_revision,
     };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Consents>(key, Consent { exchange: Some(exchange), ..row })?;
     Ok(())
 }

@@ -83,7 +83,8 @@ pub fn can_be_remembered(client: &Client, redirect_uri: &str) -> Result<bool, Ab
     Ok(client.auth_method()? != AuthMethod::None || redirect_uri.starts_with("https://"))
 }
 
-/// Lists a user's stored consent records, ordered by client. Some may no longer be valid; [`list_client_access`] omits those.
+/// Lists a user's stored consent records, ordered by client. Some may no longer be valid; [`list_client_access`] omits
+/// those.
 ///
 /// # Errors
 /// When storage fails.
@@ -233,7 +234,7 @@ pub(crate) fn store_entry(
     });
     let surplus = row.approvals.len().saturating_sub(MAX_ENTRIES);
     row.approvals.drain(..surplus);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Consents>(key, row)?;
     Ok(())
 }

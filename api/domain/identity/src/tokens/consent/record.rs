@@ -63,7 +63,7 @@ pub struct ExchangeRecord {
     /// The revision of the state in which the exchange was recorded. A later "not before" marker revokes the refresh
     /// tokens.
     #[prost(uint64, tag = "4")]
-    pub born_revision: u64,
+    pub created_revision: u64,
 }
 
 impl ExchangeRecord {

@@ -29,8 +29,8 @@ impl ClassifiedError for AccessNotFoundError {
 /// user and client is invalid on every replica.
 ///
 /// # Errors
-/// Inner: the client has no known access. Commit anyway, because it may have exchanged a token for one that is not
-/// recorded. Outer: when storage fails.
+/// Inner error: the client has no known access. Commit anyway, because it may have exchanged a token for one that is
+/// not recorded. Outer error: when storage fails.
 pub fn revoke(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -35,8 +35,8 @@ pub(crate) struct FirstTokenRequest<'a> {
     pub(crate) audience: &'a Audience,
     /// The requested access token lifetime in seconds. It can only shorten the default.
     pub(crate) expires_in: Option<u32>,
-    /// The group limit, as in [`GrantTokenRequest`]. The limit is not stored, so a grant with one must not yield a refresh
-    /// token.
+    /// The group limit, as in [`GrantTokenRequest`]. The limit is not stored, so a grant with one must not yield a
+    /// refresh token.
     pub(crate) groups: Option<&'a GroupLimit>,
 }
 

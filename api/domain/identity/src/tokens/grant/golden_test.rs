@@ -19,7 +19,7 @@ fn record_encodings_are_stable() {
         audience: vec!["https://a.example".into(), "https://b.example".into()],
         auth_time_ms: 1,
         amr: vec![1],
-        born_revision: 2,
+        created_revision: 2,
         audience_open: true,
         service: String::new(),
         actors: Vec::new(),
@@ -60,7 +60,7 @@ fn record_encodings_are_stable() {
         given_ms: 11,
         for_everybody: false,
     };
-    let exchange = ExchangeRecord { scope: "storage.read:/".into(), since_ms: 16, until_ms: 17, born_revision: 18 };
+    let exchange = ExchangeRecord { scope: "storage.read:/".into(), since_ms: 16, until_ms: 17, created_revision: 18 };
     let device = DeviceCode {
         request: vec![6; 4],
         user_code: b"BCDFGHJK".to_vec(),

@@ -58,11 +58,11 @@ fn revocation_conflicts_with_concurrent_issuance() {
         ("a code that is issued", &|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
             let session = session::validate(tx, &vo(), &flow.session.get())?.unwrap();
-            let arrival = AuthorizeContext { request: &request, session: Some(&session), login_after_ms: None };
+            let context = AuthorizeContext { request: &request, session: Some(&session), login_after_ms: None };
             expect_commit(approve(
                 tx,
                 &realm,
-                &arrival,
+                &context,
                 ConsentSource::Existing,
                 &CodeSeed { code: [9; 32], grant: [9; 16] },
                 &root(),

@@ -32,7 +32,7 @@ pub struct Grant {
     pub amr: Vec<i32>,
     /// The revision of the state in which the grant was created. A later "not before" marker revokes the grant.
     #[prost(uint64, tag = "7")]
-    pub born_revision: u64,
+    pub created_revision: u64,
     /// Whether later tokens may have another audience; see [`Audience`].
     #[prost(bool, tag = "8")]
     pub audience_open: bool,
@@ -68,7 +68,7 @@ impl Grant {
             audience: audience.values().to_vec(),
             auth_time_ms: session.auth_time_ms(),
             amr: session.amr().iter().map(|amr| amr.stored()).collect(),
-            born_revision: read.revision().0,
+            created_revision: read.revision().0,
             audience_open: audience.is_open(),
             service: String::new(),
             actors: Vec::new(),

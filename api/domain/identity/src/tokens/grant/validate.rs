@@ -64,7 +64,7 @@ pub struct ActiveUserGrant {
 /// Validates a grant whose subject must be a user. `method` is the access method by which it is used.
 ///
 /// # Errors
-/// Inner: see [`InactiveGrantReason`]. Outer: when storage fails.
+/// Inner error: see [`InactiveGrantReason`]. Outer error: when storage fails.
 pub fn validate_user_grant(
     read: &impl Read,
     realm: &RealmId,
@@ -83,14 +83,14 @@ pub fn validate_user_grant(
 /// is enabled.
 ///
 /// # Errors
-/// Inner: see [`InactiveGrantReason`]. Outer: when storage fails.
+/// Inner error: see [`InactiveGrantReason`]. Outer error: when storage fails.
 pub(crate) fn validate(
     read: &impl Read,
     realm: &RealmId,
     grant: &Grant,
     method: AccessMethod,
 ) -> Result<Result<(StoredRecord<Clients>, GrantSubject), InactiveGrantReason>, AbortError> {
-    let (id, created) = (grant.client()?, Revision(grant.born_revision));
+    let (id, created) = (grant.client()?, Revision(grant.created_revision));
     if !restore::is_revision_retained(read, created)? {
         return Ok(Err(InactiveGrantReason::AfterRestorePoint));
     }

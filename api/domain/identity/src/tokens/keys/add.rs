@@ -37,11 +37,11 @@ impl ClassifiedError for AddKeyError {
     }
 }
 
-/// Imports keys that signed tokens on another server. They verify for [`super::RETENTION_MS`]. The key `active_kid` becomes
-/// active immediately, since services that cache the previous server's key set already know it.
+/// Imports keys that signed tokens on another server. They verify for [`super::RETENTION_MS`]. The key `active_kid`
+/// becomes active immediately, since services that cache the previous server's key set already know it.
 ///
 /// # Errors
-/// Inner: see [`AddKeyError`]; nothing is written then. Outer: when storage fails, or this node is sealed.
+/// Inner error: see [`AddKeyError`]; nothing is written then. Outer error: when storage fails, or this node is sealed.
 pub fn import(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -60,7 +60,7 @@ pub fn import(
         }
     }
     for key in keys {
-        // Cannot fail with `AlreadyExists`: the key is not active.
+        // Cannot fail with `DuplicateKeyError`: the key is not active.
         let _ = store(tx, realm, key, KeyState::Published)?;
         allowed.record_event(tx, "key.import", key.kid.as_str(), json!({ "alg": key.alg.name() }))?;
         let at = (realm.clone(), key.kid.clone());
@@ -80,7 +80,7 @@ pub fn import(
 /// client that chooses it fetches the key set afterwards. Does nothing if EdDSA is already allowed.
 ///
 /// # Errors
-/// Inner: see [`AddKeyError`]; nothing is written then. Outer: when storage fails, or this node is sealed.
+/// Inner error: see [`AddKeyError`]; nothing is written then. Outer error: when storage fails, or this node is sealed.
 pub fn allow_eddsa(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -60,7 +60,7 @@ impl KeyCache {
     /// Returns the signer for the realm's active key of this algorithm.
     ///
     /// # Errors
-    /// Inner: [`KeyUnavailableError::NoActiveKey`]. Outer: when storage fails, or this node is sealed.
+    /// Inner error: [`KeyUnavailableError::NoActiveKey`]. Outer error: when storage fails, or this node is sealed.
     pub fn signer(
         &self,
         read: &impl Read,
@@ -81,7 +81,7 @@ impl KeyCache {
     /// Returns the verifier for a published key.
     ///
     /// # Errors
-    /// Inner: [`KeyUnavailableError::NotPublished`]. Outer: when storage fails.
+    /// Inner error: [`KeyUnavailableError::NotPublished`]. Outer error: when storage fails.
     pub fn verifier(
         &self,
         read: &impl Read,

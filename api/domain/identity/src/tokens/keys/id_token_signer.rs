@@ -41,7 +41,7 @@ impl KeyCache {
     /// Returns the signer for a client's ID tokens. The client must belong to this realm.
     ///
     /// # Errors
-    /// Inner: see [`KeyUnavailableError`]. Outer: when storage fails, or this node is sealed.
+    /// Inner error: see [`KeyUnavailableError`]. Outer error: when storage fails, or this node is sealed.
     pub fn id_token_signer(
         &self,
         read: &impl Read,
@@ -54,7 +54,7 @@ impl KeyCache {
     /// Returns the signer for a client's userinfo responses, or `None` if the client gets plain JSON.
     ///
     /// # Errors
-    /// Inner: see [`KeyUnavailableError`]. Outer: when storage fails, or this node is sealed.
+    /// Inner error: see [`KeyUnavailableError`]. Outer error: when storage fails, or this node is sealed.
     pub fn userinfo_signer(
         &self,
         read: &impl Read,

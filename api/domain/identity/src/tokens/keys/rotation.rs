@@ -94,7 +94,7 @@ pub fn apply_due_rotation(
 }
 
 fn publish(tx: &mut Tx<'_>, allowed: &WriteAccess<'_>, realm: &RealmId, key: &GeneratedKey) -> Result<(), AbortError> {
-    // Cannot fail with `Taken`: the key is not active.
+    // Cannot fail with `DuplicateKeyError`: the key is not active.
     let _ = store(tx, realm, key, KeyState::Published)?;
     allowed.record_event(tx, "key.publish", key.kid.as_str(), json!({ "alg": key.alg.name() }))
 }
@@ -160,7 +160,7 @@ impl ClassifiedError for RotateError {
 /// again. The previous key continues to verify.
 ///
 /// # Errors
-/// Inner: see [`RotateError`]. Outer: when storage fails, or this node is sealed.
+/// Inner error: see [`RotateError`]. Outer error: when storage fails, or this node is sealed.
 pub fn rotate(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -216,7 +216,7 @@ impl ClassifiedError for RevokeKeyError {
 /// removed even if it is active, and clients can then no longer choose EdDSA, since a realm does not need it.
 ///
 /// # Errors
-/// Inner: see [`RevokeKeyError`]. Outer: when storage fails.
+/// Inner error: see [`RevokeKeyError`]. Outer error: when storage fails.
 pub fn revoke(tx: &mut Tx<'_>, realm: &RealmId, kid: &Kid, caller: &Caller) -> TxResult<(), RevokeKeyError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
     let Some(mut key) = super::get(tx, realm, kid)? else { return reject(RevokeKeyError::NotFound) };

@@ -1,4 +1,4 @@
-//! Verifies a token's signature and format. [`crate::token::live`] checks whether it is still active.
+//! Verifies a token's signature and format. [`crate::token::check_active`] checks whether it is still active.
 
 use std::sync::Arc;
 
@@ -141,7 +141,7 @@ fn verify_signature<C: DeserializeOwned>(
     use jsonwebtoken::errors::ErrorKind;
     let mut validation = Validation::new(alg);
     validation.algorithms = vec![alg];
-    // Times are checked against cluster time, not this machine's clock: see `crate::token::live`.
+    // Times are checked against cluster time, not this machine's clock: see `crate::token::check_active`.
     validation.validate_exp = false;
     validation.validate_nbf = false;
     validation.validate_aud = false;
@@ -160,7 +160,7 @@ fn verify_signature<C: DeserializeOwned>(
 /// the client that the still unverified claims specify.
 ///
 /// # Errors
-/// Inner: see [`TokenVerificationError`]. Outer: the errors of `client`.
+/// Inner error: see [`TokenVerificationError`]. Outer error: the errors of `client`.
 pub(crate) fn verify_with_client_secret<C: DeserializeOwned, E>(
     token: &str,
     issuer: &str,

@@ -52,7 +52,7 @@ impl ClassifiedError for CreatePolicyError {
 /// Its ID is one above the highest in use.
 ///
 /// # Errors
-/// Inner: see [`CreatePolicyError`]; nothing is written then.
+/// Inner error: see [`CreatePolicyError`]; nothing is written then.
 pub fn create(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -130,7 +130,7 @@ pub(super) fn write_policy(
 ) -> Result<ScopePolicy, AbortError> {
     let mut row = ScopePolicy { created_ms, modified_ms: tx.now().0, ..ScopePolicy::default() };
     fields.write_to(&mut row);
-    // Cannot fail with `AlreadyExists`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ScopePolicies>((realm.clone(), id), row.clone())?;
     Ok(row)
 }

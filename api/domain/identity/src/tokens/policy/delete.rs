@@ -33,7 +33,7 @@ impl ClassifiedError for DeletePolicyError {
 /// users get no scope except `openid`.
 ///
 /// # Errors
-/// Inner: see [`DeletePolicyError`].
+/// Inner error: see [`DeletePolicyError`].
 pub fn delete(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -31,8 +31,8 @@ impl ScopePolicyDraft {
     /// creation.
     ///
     /// # Errors
-    /// Inner: the reason the change itself would be rejected. Outer: when the caller may not read the realm, or storage
-    /// fails.
+    /// Inner error: the reason the change itself would be rejected. Outer error: when the caller may not read the
+    /// realm, or storage fails.
     pub fn new(
         read: &impl Read,
         realm: &RealmId,

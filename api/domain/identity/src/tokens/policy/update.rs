@@ -38,7 +38,7 @@ impl ClassifiedError for UpdatePolicyError {
 /// Replaces a policy. With `if_revision`, it is replaced only if it still has that revision.
 ///
 /// # Errors
-/// Inner: see [`UpdatePolicyError`]; nothing is written then.
+/// Inner error: see [`UpdatePolicyError`]; nothing is written then.
 pub fn update(
     tx: &mut Tx<'_>,
     realm: &RealmId,

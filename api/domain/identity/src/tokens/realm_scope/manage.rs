@@ -139,7 +139,7 @@ impl NewRealmScope {
 /// Creates a custom scope. Existing clients keep their scopes.
 ///
 /// # Errors
-/// Inner: see [`RealmScopeError`]; nothing is written then.
+/// Inner error: see [`RealmScopeError`]; nothing is written then.
 pub fn create(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -158,7 +158,7 @@ pub fn create(
         return reject(RealmScopeError::TooMany);
     }
     let id = RealmScopeId(others.last().map_or(0, |last| last.key.1.0).saturating_add(1));
-    // Cannot fail with `Reserved`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RealmScopes>((realm.clone(), id), new.to_row(tx.now().0))?;
     sync_path_scopes(tx, realm)?;
     allowed.record_event(tx, "scope.create", &id.to_string(), new.to_audit_json())?;
@@ -168,7 +168,7 @@ pub fn create(
 /// Replaces a custom scope's settings. Its value stays the same.
 ///
 /// # Errors
-/// Inner: see [`RealmScopeError`]; nothing is written then.
+/// Inner error: see [`RealmScopeError`]; nothing is written then.
 pub fn replace(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -186,7 +186,7 @@ pub fn replace(
     if row == old {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    // Cannot fail with `Reserved`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RealmScopes>((realm.clone(), id), row)?;
     sync_path_scopes(tx, realm)?;
     allowed.record_event(tx, "scope.update", &id.to_string(), new.to_audit_json())?;
@@ -196,7 +196,7 @@ pub fn replace(
 /// Sets the description and settings of a scope by its value, creating a custom scope if necessary.
 ///
 /// # Errors
-/// Inner: see [`RealmScopeError`]; nothing is written then.
+/// Inner error: see [`RealmScopeError`]; nothing is written then.
 pub fn upsert(tx: &mut Tx<'_>, realm: &RealmId, new: &NewRealmScope, caller: &Caller) -> TxResult<(), RealmScopeError> {
     access::authorize(tx, realm, caller, Permission::Administer)?;
     if let Some(custom) = super::list(tx, realm)?.into_iter().find(|custom| custom.row.value == new.value) {
@@ -214,7 +214,7 @@ pub fn upsert(tx: &mut Tx<'_>, realm: &RealmId, new: &NewRealmScope, caller: &Ca
 /// Deletes a custom scope. Clients that have it keep it.
 ///
 /// # Errors
-/// Inner: the scope does not exist.
+/// Inner error: the scope does not exist.
 pub fn delete(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -61,11 +61,12 @@ fn classify<'a>(scope: &'a str, path_scopes: &[String]) -> Result<ScopeKind<'a>,
     Ok(ScopeKind::Equal)
 }
 
-/// Returns the scope in the canonical form in which it is stored, granted and compared, with a normalised path. `path_scopes`
-/// lists the realm's custom path scopes.
+/// Returns the scope in the canonical form in which it is stored, granted and compared, with a normalised path.
+/// `path_scopes` lists the realm's custom path scopes.
 ///
 /// # Errors
-/// [`InvalidScopeError::Path`] for a path scope without a valid path, [`InvalidScopeError::Group`] for a malformed group scope.
+/// [`InvalidScopeError::Path`] for a path scope without a valid path, [`InvalidScopeError::Group`] for a malformed
+/// group scope.
 pub fn canonicalise(scope: &Scope, path_scopes: &[String]) -> Result<Scope, InvalidScopeError> {
     match classify(scope.as_str(), path_scopes)? {
         ScopeKind::Path(prefix, path) => Scope::parse(&format!("{prefix}:{}", path.as_str())),
@@ -80,8 +81,8 @@ pub struct HeldScopes<'a> {
 }
 
 impl<'a> HeldScopes<'a> {
-    /// Parses the scopes. Malformed ones, which an import may leave behind, are omitted and allow nothing. `path_scopes` lists
-    /// the realm's custom path scopes.
+    /// Parses the scopes. Malformed ones, which an import may leave behind, are omitted and allow nothing.
+    /// `path_scopes` lists the realm's custom path scopes.
     #[must_use]
     pub fn new(scopes: &'a ScopeList, path_scopes: &'a [String]) -> Self {
         Self {

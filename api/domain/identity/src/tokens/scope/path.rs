@@ -1,4 +1,5 @@
-//! The path of a path scope: absolute, normalised, and compared at `/` boundaries after percent-decoding (WLCG profile §2.2.1).
+//! The path of a path scope: absolute, normalised, and compared at `/` boundaries after percent-decoding (WLCG profile
+//! §2.2.1).
 
 use std::borrow::Cow;
 
@@ -16,8 +17,8 @@ const NOT_UNRESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'-').re
 pub(crate) struct ScopePath(String);
 
 impl ScopePath {
-    /// Parses a path. One final `/` is dropped and percent-encodings are normalised (RFC 3986 §6.2.2); anything else that
-    /// is not normal is rejected rather than repaired.
+    /// Parses a path. One final `/` is dropped and percent-encodings are normalised (RFC 3986 §6.2.2); anything else
+    /// that is not normal is rejected rather than repaired.
     pub(crate) fn parse(text: &str) -> Result<Self, InvalidScopeError> {
         let rest = text.strip_prefix('/').ok_or(InvalidScopeError::Path)?;
         if rest.is_empty() {

@@ -25,9 +25,9 @@ pub type CheckedScope = (Scope, Result<(), ScopeRequestError>);
 
 /// Returns the requested scopes in request order, each with whether the client holds it.
 ///
-/// A missing or empty request stands for all scopes that the client holds, except those with a [`ScopePrivilege`] in the realm,
-/// which must be requested explicitly. Malformed held scopes, which an import may leave behind, are omitted. `path_scopes`
-/// lists the realm's custom path scopes.
+/// A missing or empty request stands for all scopes that the client holds, except those with a [`ScopePrivilege`] in
+/// the realm, which must be requested explicitly. Malformed held scopes, which an import may leave behind, are omitted.
+/// `path_scopes` lists the realm's custom path scopes.
 #[must_use]
 pub fn check_requested(held: &ScopeList, requested: Option<&ScopeList>, path_scopes: &[String]) -> Vec<CheckedScope> {
     let Some(requested) = requested.filter(|list| !list.is_empty()) else {

@@ -84,7 +84,7 @@ pub struct ActiveToken {
 /// must never report a token as active.
 ///
 /// # Errors
-/// Inner: see [`InactiveTokenReason`]. Outer: when storage fails.
+/// Inner error: see [`InactiveTokenReason`]. Outer error: when storage fails.
 pub fn check_active(
     read: &impl Read,
     realm: &RealmId,

@@ -101,7 +101,7 @@ pub(super) fn distinct<'de, D: Deserializer<'de>>(from: D) -> Result<Map<String,
     from.deserialize_map(Members)
 }
 
-/// A token that this realm signed. [`super::live`] checks whether it is still active.
+/// A token that this realm signed. [`super::check_active`] checks whether it is still active.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct VerifiedToken {
@@ -146,7 +146,7 @@ impl VerifiedToken {
 /// nothing.
 ///
 /// # Errors
-/// Inner: see [`TokenVerificationError`]. Outer: when storage fails.
+/// Inner error: see [`TokenVerificationError`]. Outer error: when storage fails.
 pub fn verify(
     read: &impl Read,
     realm: &StoredRecord<Realms>,

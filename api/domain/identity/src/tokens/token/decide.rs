@@ -91,8 +91,8 @@ pub struct IssueTokenRequest<'a> {
     /// The grant type of the request.
     pub grant: GrantType,
     /// The scopes. For a client's own token, these are the requested scopes, and none stands for the defaults of
-    /// [`crate::scope::check_requested`]. For a user's token, they are the scopes of the grant (see [`super::preview_scopes`]), and an
-    /// empty list means no scopes at all.
+    /// [`crate::scope::check_requested`]. For a user's token, they are the scopes of the grant (see
+    /// [`super::preview_scopes`]), and an empty list means no scopes at all.
     pub scopes: Option<&'a ScopeList>,
     /// The token's audience.
     pub audience: &'a Audience,
@@ -293,7 +293,7 @@ pub(super) fn compute_lifetime(client: &Client, realm: &Realm, expires_in: Optio
 /// For a user's token, the caller must check that the session and the grant are still valid.
 ///
 /// # Errors
-/// Inner: see [`IssueTokenError`]. Outer: when storage fails.
+/// Inner error: see [`IssueTokenError`]. Outer error: when storage fails.
 pub fn decide(
     read: &impl Read,
     realm: &StoredRecord<Realms>,

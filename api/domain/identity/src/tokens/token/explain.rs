@@ -66,7 +66,7 @@ fn build_input<'a>(request: &PreviewRequest<'a>) -> Result<EvaluationInput<'a>, 
 /// Returns the scopes that a token would have. These are shown on the consent page and stored with the grant.
 ///
 /// # Errors
-/// Inner: see [`IssueTokenError`]. Outer: when storage fails.
+/// Inner error: see [`IssueTokenError`]. Outer error: when storage fails.
 pub fn preview_scopes(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
@@ -78,7 +78,7 @@ pub fn preview_scopes(
     Ok(evaluate(read, realm, &build_input(request)?)?.outcome())
 }
 
-/// Explains the result of [`preview_scopes`], and of [`super::decide`] after it.
+/// Explains the result of [`preview_scopes`], and of [`super::decide()`] after it.
 ///
 /// # Errors
 /// When storage fails.

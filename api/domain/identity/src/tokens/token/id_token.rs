@@ -189,7 +189,7 @@ struct HintPayload {
 /// Verifies the signature, issuer and format of an ID token of this realm. Access tokens are rejected.
 ///
 /// # Errors
-/// Inner: see [`TokenVerificationError`]. Outer: when storage fails.
+/// Inner error: see [`TokenVerificationError`]. Outer error: when storage fails.
 pub fn verify_id_token(
     read: &impl Read,
     realm: &StoredRecord<Realms>,

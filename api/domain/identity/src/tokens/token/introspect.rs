@@ -66,7 +66,7 @@ impl Introspection {
 /// Introspects a token. `read` must be linearizable.
 ///
 /// # Errors
-/// Inner: see [`IntrospectionDenial`]. Outer: when storage fails.
+/// Inner error: see [`IntrospectionDenial`]. Outer error: when storage fails.
 pub fn introspect(
     read: &impl Read,
     realm: &StoredRecord<Realms>,

@@ -46,8 +46,8 @@ pub struct TokenPreview {
 /// requests all that it holds.
 ///
 /// # Errors
-/// Inner: the client does not exist. Outer: when the caller neither owns the client nor may read all clients, or
-/// storage fails.
+/// Inner error: the client does not exist. Outer error: when the caller neither owns the client nor may read all
+/// clients, or storage fails.
 pub fn preview_tokens(
     read: &impl Read,
     realm: &StoredRecord<Realms>,

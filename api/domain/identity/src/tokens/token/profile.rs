@@ -69,8 +69,8 @@ impl JwtProfile {
         }
     }
 
-    /// Returns whether access tokens have an `nbf` claim. `include_nbf` is the realm's setting, which applies only to the
-    /// `iam` profile.
+    /// Returns whether access tokens have an `nbf` claim. `include_nbf` is the realm's setting, which applies only to
+    /// the `iam` profile.
     pub(super) const fn has_nbf(self, include_nbf: bool) -> bool {
         match self {
             Self::Iam => include_nbf,

@@ -2,8 +2,8 @@
 //! offline.
 //!
 //! An entry is a digest of its target, with a revision. A token that it applies to is revoked if the revision in its
-//! `jti` is lower. The list is built from the records that [`active`](super::active) reads, so nothing extra is written for
-//! it.
+//! `jti` is lower. The list is built from the records that [`active`](super::active) reads, so nothing extra is written
+//! for it.
 
 use std::collections::BTreeMap;
 
@@ -59,7 +59,7 @@ impl Table for ErasedSubjects {
 pub(crate) fn record_erased_user(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<(), AbortError> {
     let (at, expires_ms) =
         ((realm.clone(), pairwise::to_subject(tx, realm, ERASED_SECTOR, user)?), tx.now().plus_ms(RETENTION_MS).0);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     tx.put::<ErasedSubjects>(at, RevokedGrant { expires_ms }).map(drop)
 }
 
@@ -178,7 +178,7 @@ impl PageBuilder<'_> {
 /// `view` must be linearizable.
 ///
 /// # Errors
-/// Inner: see [`RevocationListError`]. Outer: when storage fails, or this node is sealed.
+/// Inner error: see [`RevocationListError`]. Outer error: when storage fails, or this node is sealed.
 pub fn build_revocation_page(
     view: &View<'_>,
     realm: &StoredRecord<Realms>,

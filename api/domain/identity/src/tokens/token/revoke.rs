@@ -75,7 +75,7 @@ pub fn revoke(
         expires_ms: token.claims.exp.saturating_add(SKEW_SECONDS).saturating_mul(1000),
         revoked_ms: tx.now().0,
     };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RevokedTokens>((realm.key.clone(), token.claims.jti.clone()), row)?;
     let changes = json!({"client": token.client.as_str(), "sub": token.claims.sub, "exp": token.claims.exp});
     WriteAccess::from_verified_secret(&realm.key, caller).record_event(
@@ -102,7 +102,7 @@ impl ClassifiedError for TokenNotFoundError {
 /// no way to know whether it was issued; the ID is rejected for the longest possible token lifetime.
 ///
 /// # Errors
-/// Inner: no token can have this ID.
+/// Inner error: no token can have this ID.
 pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> TxResult<(), TokenNotFoundError> {
     let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     if !Jti::parse(id).is_ok_and(|jti| jti.revision <= tx.revision()) {
@@ -115,7 +115,7 @@ pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller)
     let retention_ms = u64::from(Settings::MAX_ACCESS_TOKEN_SECONDS).saturating_add(SKEW_SECONDS).saturating_mul(1000);
     let row =
         RevokedToken { client_id: String::new(), expires_ms: tx.now().plus_ms(retention_ms).0, revoked_ms: tx.now().0 };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RevokedTokens>(key, row)?;
     allowed.record_event(tx, "token.revoke", id, Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))

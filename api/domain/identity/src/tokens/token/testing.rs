@@ -43,7 +43,7 @@ impl std::ops::Deref for TokenFixture {
 
 impl TokenFixture {
     /// Creates the fixture. Alice (1) is in `cms` (1), `cms/uscms` (2) and `cms/ALARM` (3), of which the last two are
-    /// optional. The client `add_app` holds `scope`, and `storage` introspects.
+    /// optional. The client `app` holds `scope`, and `storage` introspects.
     pub(crate) fn new(realm: &NewRealm, scope: &str) -> Self {
         let fixture = Self(TestRealm::from_realm(realm));
         fixture.add_user(1, "alice");
@@ -187,7 +187,7 @@ impl TokenFixture {
         self.store.with_view(|view| token::decide(view, &realm, &request)).unwrap()
     }
 
-    /// Returns the permit for when Alice grants `add_app` these scopes.
+    /// Returns the permit for when Alice grants `app` these scopes.
     pub(crate) fn permit(&self, scopes: &str) -> TokenPermit {
         let granted = self.explain("app", 1, scopes).outcome.unwrap();
         self.redeem("app", 1, &granted, GrantType::AuthorizationCode).unwrap()

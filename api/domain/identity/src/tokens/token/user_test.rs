@@ -418,7 +418,7 @@ fn a_refresh_token_is_introspected_and_revoked_with_its_grant() {
         client_id: "app".into(),
         user: uid(1).0.to_vec(),
         scope: requested.into(),
-        born_revision: fixture.revision().0,
+        created_revision: fixture.revision().0,
         ..grant::Grant::default()
     };
     let refresh = fixture.store.run(|tx| {

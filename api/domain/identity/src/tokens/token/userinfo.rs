@@ -60,7 +60,7 @@ impl UserinfoResponse {
 /// the token's own, in its order, without those that the user has left. `read` must be linearizable.
 ///
 /// # Errors
-/// Inner: see [`UserinfoDenial`]. Outer: when storage fails.
+/// Inner error: see [`UserinfoDenial`]. Outer error: when storage fails.
 pub fn build_userinfo(
     read: &impl Read,
     realm: &StoredRecord<Realms>,

@@ -1,8 +1,8 @@
 //! Access blockers: conditions that keep a user from getting or using a session or token.
 //!
 //! Every sign-in and every use of a session or token calls [`find`], in the view or transaction that makes the
-//! decision; no other code decides this. To add a blocker, add a variant to [`AccessBlocker`]. The compiler then points out
-//! the places that must define which access methods it blocks, and how it is reported to users and clients.
+//! decision; no other code decides this. To add a blocker, add a variant to [`AccessBlocker`]. The compiler then points
+//! out the places that must define which access methods it blocks, and how it is reported to users and clients.
 
 mod method;
 
@@ -52,7 +52,8 @@ named_enum! {
         Suspended "suspended",
         /// The account's end time has passed, and the realm grants the user no grace period.
         Expired "ended",
-        /// The user's [identity source](crate::identity_source) no longer lists them, or last authenticated them too long ago.
+        /// The user's [identity source](crate::identity_source) no longer lists them, or last authenticated them too
+        /// long ago.
         Unconfirmed "unconfirmed",
         /// The user has a [second factor](crate::factor) and has not presented it.
         FactorNotVerified "factor-not-shown",
@@ -60,7 +61,7 @@ named_enum! {
         TemporaryPassword "temporary-password",
         /// The user has no second factor, and the realm [requires one](crate::factor::is_required).
         FactorMissing "factor-missing",
-        /// The realm has an [acceptable use policy](crate::rules), and the user's signature is overdue.
+        /// The realm has an [acceptable use policy](crate::aup), and the user's signature is overdue.
         AupUnsigned "rules-unsigned",
         /// The user's profile lacks a field that the [realm requires](crate::realm::ProfileFields).
         ProfileIncomplete "profile-incomplete",
@@ -212,7 +213,7 @@ pub(crate) fn find_in_realm(
 }
 
 /// Works like [`find`], but ignores blockers that only prevent new issuance. The grant of a user who must sign the
-/// AUP remains, and can be viewed and revoked; [`token::decide`](crate::token::decide) determines whether a token is
+/// AUP remains, and can be viewed and revoked; [`token::decide`](crate::token::decide()) determines whether a token is
 /// issued for it now.
 pub(crate) fn find_for_existing_grant(
     read: &impl Read,

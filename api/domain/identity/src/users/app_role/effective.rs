@@ -67,7 +67,8 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
         Ok(self.find_role(role)?.filter(|definition| definition.created_revision == role_revision))
     }
 
-    /// Returns a role and all roles that it includes, transitively, limited to the applications that `is_requested` accepts.
+    /// Returns a role and all roles that it includes, transitively, limited to the applications that `is_requested`
+    /// accepts.
     pub fn expand(
         &mut self,
         role: &RoleName,
@@ -114,7 +115,7 @@ impl<'a, R: Read> CatalogueCache<'a, R> {
                     continue;
                 }
                 let ends_ms = [row.ends_ms, member_until].into_iter().filter(|end| *end != 0).min().unwrap_or_default();
-                for role in self.expand(&assigned, row.born, is_requested)? {
+                for role in self.expand(&assigned, row.created_revision, is_requested)? {
                     held.push(EffectiveAppRole {
                         included_by: (role != assigned).then(|| assigned.clone()),
                         role,
@@ -165,7 +166,7 @@ pub fn assigned_to_groups(
         for group in groups {
             for StoredRecord { key: (_, _, role), row, .. } in list_assignments(read, realm, RoleHolder::Group(*group))?
             {
-                if catalogues.find_live_role(&role, row.born)?.is_some() {
+                if catalogues.find_live_role(&role, row.created_revision)?.is_some() {
                     roles.insert(role);
                 }
             }
@@ -191,7 +192,10 @@ pub(crate) fn has_permanently(
 pub(crate) fn has_role_needing_approval(read: &impl Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
     let mut catalogues = CatalogueCache::new(read, realm);
     for assigned in list_assignments(read, realm, RoleHolder::User(user))? {
-        if catalogues.find_live_role(&assigned.key.2, assigned.row.born)?.is_some_and(|role| role.needs_approval) {
+        if catalogues
+            .find_live_role(&assigned.key.2, assigned.row.created_revision)?
+            .is_some_and(|role| role.needs_approval)
+        {
             return Ok(true);
         }
     }

@@ -54,7 +54,7 @@ impl Table for RoleCatalogues {
 pub struct RoleAssignment {
     /// The role's [`RoleDefinition::created_revision`].
     #[prost(uint64, tag = "1")]
-    pub born: u64,
+    pub created_revision: u64,
     /// When the role was assigned.
     #[prost(uint64, tag = "2")]
     pub since_ms: u64,

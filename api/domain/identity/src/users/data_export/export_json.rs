@@ -182,25 +182,25 @@ to_export_json! {
     Session {
         created_ms, auth_time_ms, last_seen_ms, idle_end_ms, absolute_end_ms, amr = amr_names(amr), address, user_agent,
         separate, institute = json!(institute.as_deref().map(|there| [&there.institute, &there.name])),
-        - inherited_sid user born_revision
+        - inherited_sid user created_revision
     }
     AuthenticationEvidence { method = amr_names(&[*method]), at_ms, }
     RefreshFamily { grant, rotated_ms, created_ms, expires_ms, - current previous seed bound_to }
     Grant {
         client_id, scope, audience, auth_time_ms, amr = amr_names(amr), actors,
-        - user born_revision audience_open service sid claims
+        - user created_revision audience_open service sid claims
     }
     Consent { approvals, exchange, }
     ConsentEntry { redirect_uri, scope, expires_ms, given_ms, for_everybody, audiences, }
-    ExchangeRecord { scope, since_ms, until_ms, - born_revision }
+    ExchangeRecord { scope, since_ms, until_ms, - created_revision }
     ScopePolicy {
         description, attribute_name, attribute_value, scopes, all_scopes, block_parents, created_ms, modified_ms,
         - rule matching account group
     }
     HeldEndDate { end_ms, held_ms, - extended_ms inherited_ms }
     RoleGrant { since_ms, ends_ms, }
-    ScheduledEvent { due_ms, - born }
-    RoleAssignment { since_ms, starts_ms, ends_ms, - born }
+    ScheduledEvent { due_ms, - created_revision }
+    RoleAssignment { since_ms, starts_ms, ends_ms, - created_revision }
     ClientOwner { since_ms, - by_consent }
     ProfileFieldValue { field, value, }
     RegistrationRequest {

@@ -19,7 +19,7 @@ use crate::ids::{RealmId, UserId};
 use crate::user;
 
 /// Exports all records about a user, grouped by topic. Returns `None` if the user does not exist. Audit events are
-/// exported by [`audit_events`].
+/// exported by [`export_audit_events`].
 ///
 /// # Errors
 /// When the caller may not act for the user, or storage fails.

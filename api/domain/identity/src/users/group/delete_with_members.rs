@@ -55,7 +55,7 @@ pub fn delete_with_members(
         return reject(error);
     }
     if !tx.all::<MembersOfGroup>(&key)?.is_empty() {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<DeletedGroups>(key, DeletedGroup { deleted_ms: tx.now().0 })?;
     }
     Ok(TxDecision::Commit(Ok(())))

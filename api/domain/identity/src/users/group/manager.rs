@@ -61,7 +61,7 @@ pub fn add_manager(
     if list_managers(tx, realm, group)?.len() >= MAX_MANAGERS {
         return reject(GroupManagerError::TooMany);
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<GroupManagers>(key, GroupManager { created_ms: tx.now().0 })?;
     allowed.record_event(tx, "group.add_manager", &group.to_string(), json!({ "user": user.to_string() }))?;
     Ok(TxDecision::Commit(Ok(())))

@@ -158,9 +158,9 @@ impl JoinPlan {
 /// Adds a user to a group and to all its ancestors.
 ///
 /// With `period`, an existing membership is changed to that period. A membership never extends beyond the one in the
-/// parent group: `period` is clamped to that membership, and memberships in descendant groups are clamped to `period`, so
-/// that a member of a group is always in all its ancestors. Without `period`, a new membership starts immediately and
-/// lasts as long as the one in the parent group, and an existing membership is unchanged.
+/// parent group: `period` is clamped to that membership, and memberships in descendant groups are clamped to `period`,
+/// so that a member of a group is always in all its ancestors. Without `period`, a new membership starts immediately
+/// and lasts as long as the one in the parent group, and an existing membership is unchanged.
 ///
 /// # Errors
 /// Returns [`MembershipError`] as the inner error, in which case nothing is written.
@@ -237,7 +237,7 @@ pub fn authorize_add_member(
     Ok(())
 }
 
-/// Plans the writes needed for a user to join the first group of `ancestry` for the period `period`. `is_descendant` tells
+/// Plans the writes needed for a user to join the first group of `ancestry` for `period`. `is_descendant` tells
 /// whether another of the user's groups is a descendant of that group.
 pub(super) fn plan_join(
     read: &impl Read,
@@ -318,7 +318,7 @@ fn write(
 ) -> Result<(), AbortError> {
     let key = (realm.clone(), user, group);
     if MembershipPeriod::from_membership(row).has_time_left(now) {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Memberships>(key, row.clone())?;
     } else {
         tx.delete::<Memberships>(&key)?;

@@ -2,7 +2,7 @@
 //!
 //! This module holds their records, and the facts that sessions and tokens depend on: which source owns a user, and who
 //! has suspended them. Their settings are interpreted in `woad-identity-sources`. A user without a
-//! [`Managed`](crate::user::SourceLink) is a local user of the realm.
+//! [`SourceLink`](crate::user::SourceLink) is a local user of the realm.
 
 mod posted_response;
 mod record;

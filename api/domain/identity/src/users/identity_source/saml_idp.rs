@@ -7,8 +7,8 @@ use raft_store_core::{ClusterLevel, Table, TableId};
 use crate::ids::{RealmId, SourceId};
 use crate::tables;
 
-/// The record of a SAML IdP. It is valid only while its [`MetadataFeed`](super::MetadataFeed) is. URLs that the IdP does not have are
-/// empty.
+/// The record of a SAML IdP. It is valid only while its [`MetadataFeed`](super::MetadataFeed) is. URLs that the IdP
+/// does not have are empty.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct SamlIdpRecord {
     /// The IdP's entity ID.

@@ -188,7 +188,7 @@ pub fn grant(
         return reject(error);
     }
     let since_ms = old.map_or(tx.now().0, |old| old.row.since_ms);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RoleGrants>(key, RoleGrant { since_ms, ends_ms })?;
     let event_name = match holder {
         RoleHolder::User(_) => "user.grant_role",
@@ -318,7 +318,8 @@ pub(crate) fn purge_group(tx: &mut Tx<'_>, realm: &RealmId, group: GroupId) -> R
     Ok(())
 }
 
-/// Removes the roles of a user who is being deleted. Returns how many there were, which is at most [`MAX_ROLES_PER_HOLDER`].
+/// Removes the roles of a user who is being deleted. Returns how many there were, which is at most
+/// [`MAX_ROLES_PER_HOLDER`].
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<usize, AbortError> {
     if tx.level() < RoleGrants::SINCE {
         return Ok(0);

@@ -11,8 +11,8 @@ use crate::{TxResult, reject};
 /// Grants a role permanently to a user who does not yet have it permanently.
 ///
 /// # Errors
-/// Returns [`RoleError::HeldPermanently`] as the inner error if the user already has the role permanently, or else any error of
-/// [`grant`]. Nothing is written in either case.
+/// Returns [`RoleError::HeldPermanently`] as the inner error if the user already has the role permanently, or else any
+/// error of [`grant`]. Nothing is written in either case.
 pub fn grant_permanently(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -13,7 +13,7 @@ pub(crate) fn is_last(read: &impl Read, realm: &RealmId, user: &StoredRecord<Use
         return Ok(false);
     }
     let has_no_end_time = |user: &StoredRecord<Users>| user.row.end_time_ms == 0;
-    let all = list_active(read, realm)?;
+    let all = active_administrators(read, realm)?;
     Ok(!all.iter().any(|other| other.key != user.key && (has_no_end_time(other) || !has_no_end_time(user))))
 }
 
@@ -21,7 +21,7 @@ pub(crate) fn is_last(read: &impl Read, realm: &RealmId, user: &StoredRecord<Use
 ///
 /// # Errors
 /// When storage fails.
-pub fn list_active(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+pub fn active_administrators(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     let mut all = read.all::<RealmAdministrators>(realm)?;
     all.retain(|item| is_active(&item.row, read.now()));
     Ok(all)

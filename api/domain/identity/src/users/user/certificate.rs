@@ -111,7 +111,7 @@ impl CertificateIdentity {
         same(&self.subject, &existing.subject) && same(&self.issuer, &existing.issuer)
     }
 
-    /// Returns the same index key as [`Certificate::identity_key`](super::Certificate::identity_key).
+    /// Returns the same index key as [`Certificate::identity_key`].
     #[must_use]
     pub fn identity_key(&self) -> (u8, String, String) {
         (CERTIFICATE, self.subject.as_str().to_owned(), self.issuer.as_str().to_owned())

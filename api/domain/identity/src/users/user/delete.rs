@@ -57,7 +57,7 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> 
     }
     let mut tombstone = User { created_ms: stored.row.created_ms, modified_ms: tx.now().0, ..User::default() };
     status::transition(tx, realm, id, &mut tombstone, UserStatus::Deleting, &allowed)?;
-    // Cannot fail with `Taken`: a tombstone has neither a name nor an identity.
+    // Cannot fail with `DuplicateKeyError`: a tombstone has neither a name nor an identity.
     let _ = tx.put::<Users>(stored.key, tombstone)?;
     remove_unused_email_sets(tx, realm, &stored.row)?;
     Ok(TxDecision::Commit(Ok(())))
@@ -73,8 +73,8 @@ pub fn purge_step(tx: &mut Tx<'_>, realm: &RealmId, id: UserId) -> Result<TxDeci
     Ok(if tx.has_written() { TxDecision::Commit(purged) } else { TxDecision::NoWrite(purged) })
 }
 
-/// Runs a purge step as part of a larger transaction. Calls `on_removed` with each table and the number of records removed
-/// from it.
+/// Runs a purge step as part of a larger transaction. Calls `on_removed` with each table and the number of records
+/// removed from it.
 pub(crate) fn purge(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -114,7 +114,7 @@ pub(crate) fn write_tombstone(tx: &mut Tx<'_>, user: &StoredRecord<Users>) -> Re
         ..User::default()
     };
     revoke_access(tx, &user.key)?;
-    // Cannot fail with `Taken`: a tombstone has neither a name nor an identity.
+    // Cannot fail with `DuplicateKeyError`: a tombstone has neither a name nor an identity.
     let _ = tx.put::<Users>(user.key.clone(), row)?;
     Ok(())
 }

@@ -64,7 +64,7 @@ pub(crate) fn put_all_user_records(tx: &mut Tx<'_>, user_id: UserId, other: User
     let _ = tx
         .put::<ScheduledEvents>(
             (realm(), RoleHolder::User(user_id), Transition::MembershipEnd(GROUP)),
-            ScheduledEvent { due_ms: 1, born: 0 },
+            ScheduledEvent { due_ms: 1, created_revision: 0 },
         )
         .unwrap();
     let _ = tx

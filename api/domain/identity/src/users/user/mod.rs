@@ -38,7 +38,7 @@ mod status_test;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use administrators::list_active as active_administrators;
+pub(crate) use administrators::active_administrators;
 pub use certificate::{CertificateError, CertificateIdentity};
 pub use create::{CreateUserError, NewUser, create};
 pub use delete::{DeleteUserError, PurgeProgress, delete, list_being_deleted, purge_step};

@@ -28,8 +28,8 @@ pub fn count_certificates_by_issuer(issuer: &DistinguishedName, row: &User) -> u
 /// certificates are not known.
 ///
 /// # Errors
-/// Returns [`LinkIdentityError::NotFound`] as the inner error, or [`LinkIdentityError::Taken`] if another user has such a certificate.
-/// Nothing is written in either case.
+/// Returns [`LinkIdentityError::NotFound`] as the inner error, or [`LinkIdentityError::Taken`] if another user has such
+/// a certificate. Nothing is written in either case.
 pub fn move_issuer(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -8,8 +8,8 @@ use super::update::write;
 use crate::access::WriteAccess;
 use crate::ids::{RealmId, UserId};
 
-/// Marks an email address as verified, after the user has followed a link that was sent to it. `is_target` identifies the
-/// address. Does nothing if the user no longer has the address, or if it is already verified.
+/// Marks an email address as verified, after the user has followed a link that was sent to it. `is_target` identifies
+/// the address. Does nothing if the user no longer has the address, or if it is already verified.
 ///
 /// # Errors
 /// When storage fails.

@@ -10,7 +10,7 @@ use woad_ui::time_format;
 use super::action::UserAction;
 use super::is_allowed;
 use super::section::{SectionButton, SectionRow, UserSection};
-use crate::users::bulk_action::BulkActionKind;
+use crate::users::bulk::BulkActionKind;
 
 /// Builds the row for the user's AUP signature. Returns `None` if the realm has no AUP or the account is a service
 /// account.

@@ -8,7 +8,7 @@ use woad_ui::time_format;
 
 use super::action::UserAction;
 use super::section::{SectionButton, SectionRow, UserSection};
-use crate::users::bulk_action::BulkActionKind;
+use crate::users::bulk::BulkActionKind;
 use crate::users::roles;
 
 /// Up to this many groups, each has a button that removes the user. With more, the page would be too large, so a single

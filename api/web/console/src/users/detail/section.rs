@@ -5,7 +5,7 @@ use woad_ui::i18n::Lang;
 
 use super::action::UserAction;
 use super::href;
-use crate::users::bulk_action::BulkActionKind;
+use crate::users::bulk::BulkActionKind;
 
 /// A section with more rows than this is collapsed, to keep the rest of the page within reach.
 const MAX_EXPANDED_ROWS: usize = 12;

@@ -20,7 +20,7 @@ use woad_ui::time_format;
 use super::section::{SectionButton, UserSection};
 use super::{account, authentication, groups, href, is_allowed, load_user, user_label};
 use crate::path::IdPath;
-use crate::users::bulk_action::BulkActionKind;
+use crate::users::bulk::BulkActionKind;
 
 #[derive(Template)]
 #[template(path = "user.html")]

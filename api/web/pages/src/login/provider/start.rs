@@ -34,7 +34,7 @@ pub(crate) fn start_path(source: &SourceConfig) -> String {
     format!("/login/with/{}", source.id)
 }
 
-/// Lists the provider buttons of the sign-in page for the continuation `continuation` or, if that is `None`, the buttons for
+/// Lists the provider buttons of the sign-in page for `continuation` or, if that is `None`, the buttons for
 /// linking an account. `first` is the provider of the user's organisation, which is offered even if it has no button
 /// for other users.
 pub(crate) fn list_buttons(

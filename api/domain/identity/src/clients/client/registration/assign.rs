@@ -47,7 +47,7 @@ impl ClassifiedError for OwnerError {
 /// Makes a user an owner of a client. Idempotent.
 ///
 /// # Errors
-/// Inner: see [`OwnerError`]; nothing is written then.
+/// Inner error: see [`OwnerError`]; nothing is written then.
 pub fn add_owner(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -86,7 +86,7 @@ pub fn add_owner(
 /// once it has no owner and is no longer used.
 ///
 /// # Errors
-/// Inner: the client does not exist.
+/// Inner error: the client does not exist.
 pub fn remove_owner(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -109,7 +109,7 @@ pub fn remove_owner(
 /// Replaces or removes a client's registration access token. Its previous tokens stop working immediately.
 ///
 /// # Errors
-/// Inner: the client does not exist.
+/// Inner error: the client does not exist.
 pub fn set_token(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -38,7 +38,7 @@ pub fn record_use(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, id: &ClientId) 
     let key = (realm.key.clone(), id.clone());
     if let Some(StoredRecord { row: registration, .. }) = tx.get::<Registrations>(&key)? {
         let ends_ms = if registration.registered_by.is_empty() { now.plus_ms(retention_ms(&row, realm)).0 } else { 0 };
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Registrations>(key, ClientRegistration { ends_ms, ..registration })?;
     }
     Ok(true)

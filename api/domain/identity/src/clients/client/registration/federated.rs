@@ -1,4 +1,4 @@
-//! Clients registered through a federation (OpenID Federation 1.0 §12). Their client id is their entity id.
+//! Clients registered through a federation (OpenID Federation 1.0 §12). Their client ID is their entity ID.
 
 use raft_store_core::{AbortError, DAY_MS, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
@@ -30,7 +30,7 @@ const CLIENT_ID_TAKEN: InvalidClientError =
 /// A relying party whose trust chain was verified.
 #[derive(Clone, Debug)]
 pub struct FederationMember {
-    /// The entity id.
+    /// The entity ID.
     pub id: ClientId,
     /// The metadata, after applying the chain's metadata policies.
     pub metadata: ClientMetadata,
@@ -42,7 +42,7 @@ pub struct FederationMember {
     pub request_id: Option<String>,
 }
 
-/// Whether a request with this client id should trigger resolving its trust chain.
+/// Whether a request with this client ID should trigger resolving its trust chain.
 ///
 /// # Errors
 /// When storage fails.
@@ -99,7 +99,7 @@ fn apply_metadata(
 /// are kept; a secret is replaced.
 ///
 /// # Errors
-/// Inner: see [`RegistrationError`]; nothing is written then.
+/// Inner error: see [`RegistrationError`]; nothing is written then.
 pub fn register_member(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -147,7 +147,7 @@ pub fn register_member(
     if is_new {
         let unused =
             ClientRegistration { registered_by: Vec::new(), ends_ms: ends_ms.max(now.plus_ms(UNUSED_LIFETIME_MS).0) };
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Registrations>((realm.key.clone(), id.clone()), unused)?;
     }
     let changes =

@@ -19,7 +19,7 @@ use crate::{TxResult, realm_scope, reject};
 /// The client that a caller wants to manage, and the token that authorizes them.
 #[derive(Clone, Copy)]
 pub struct ManagementRequest<'a> {
-    /// The client id.
+    /// The client ID.
     pub id: &'a ClientId,
     /// The registration access token, as presented. Without one, the caller must own the client or be an administrator.
     pub token: Option<&'a str>,
@@ -57,7 +57,8 @@ fn accepts_token(client: &Client, token: &str) -> bool {
 /// Loads the client if the caller may manage it.
 ///
 /// # Errors
-/// Inner: see [`RegistrationError`]. Outer: when storage fails, or the caller's token or session is insufficient.
+/// Inner error: see [`RegistrationError`]. Outer error: when storage fails, or the caller's token or session is
+/// insufficient.
 pub fn load_authorized(
     read: &impl Read,
     realm: &RealmId,
@@ -134,7 +135,7 @@ fn apply_metadata(
 /// working until the new one has been used for an update: otherwise a lost response would lock the client out.
 ///
 /// # Errors
-/// Inner: see [`RegistrationError`]; nothing is written then.
+/// Inner error: see [`RegistrationError`]; nothing is written then.
 pub fn replace(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -196,7 +197,7 @@ pub fn replace(
 /// Deletes a client and revokes every token issued to it.
 ///
 /// # Errors
-/// Inner: see [`RegistrationError`]; nothing is written then.
+/// Inner error: see [`RegistrationError`]; nothing is written then.
 pub fn remove(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -224,7 +225,7 @@ pub fn remove(
 /// Makes the caller, who holds the client's registration access token, an owner of the client.
 ///
 /// # Errors
-/// Inner: see [`RegistrationError`]; nothing is written then.
+/// Inner error: see [`RegistrationError`]; nothing is written then.
 pub fn redeem(
     tx: &mut Tx<'_>,
     realm: &RealmId,

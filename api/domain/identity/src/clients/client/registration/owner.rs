@@ -62,7 +62,7 @@ pub(super) fn put(
     by_consent: bool,
 ) -> Result<(), AbortError> {
     let row = ClientOwner { since_ms: tx.now().0, by_consent: by_consent && tx.level() >= ClusterLevel::RELEASE_0_4 };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ClientOwners>((realm.clone(), client.clone(), user), row)?;
     Ok(())
 }
@@ -81,7 +81,7 @@ pub(super) fn set_registrant(tx: &mut Tx<'_>, client: &StoredRecord<Clients>, us
     if load_registration(tx, realm, id)?.is_some() {
         let ends_ms = if client.row.last_used_ms == 0 { tx.now().plus_ms(IDLE_LIFETIME_MS).0 } else { 0 };
         let row = ClientRegistration { registered_by: user.0.to_vec(), ends_ms };
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Registrations>((realm.clone(), id.clone()), row)?;
     }
     Ok(())
@@ -102,7 +102,7 @@ pub(crate) fn release_ownership(
         && list_accountable_owners(tx, realm, client)?.contains(&user)
     {
         (row.registration_access_token_hash, row.previous_registration_token_hash) = (Vec::new(), Vec::new());
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Clients>(key, row)?;
     }
     tx.delete::<ClientOwners>(&(realm.clone(), client.clone(), user))?;
@@ -115,7 +115,7 @@ pub(crate) fn release_ownership(
         }
         Some(_) => return Ok(()),
     };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Registrations>((realm.clone(), client.clone()), row)?;
     Ok(())
 }

@@ -18,7 +18,7 @@ const COST_MS: u64 = HOUR_MS / REGISTRATIONS_PER_HOUR;
 /// Charges one registration to the budget of the caller's network.
 ///
 /// # Errors
-/// Inner: the number of seconds after which to retry. Outer: when storage fails.
+/// Inner error: the number of seconds after which to retry. Outer error: when storage fails.
 pub(super) fn consume(tx: &mut Tx<'_>, realm: &RealmId, ip: Option<IpAddr>) -> Result<Result<(), u64>, AbortError> {
     let key = (realm.clone(), network_prefix(ip));
     let now = tx.now().0;
@@ -27,7 +27,7 @@ pub(super) fn consume(tx: &mut Tx<'_>, realm: &RealmId, ip: Option<IpAddr>) -> R
     if free_ms > now + HOUR_MS {
         return Ok(Err((free_ms - now - HOUR_MS).div_ceil(1000)));
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RegistrationRates>(key, RegistrationRate { free_ms })?;
     Ok(Ok(()))
 }

@@ -98,7 +98,7 @@ impl ClientRegistration {
     /// Returns the user who registered the client, or `None` for an anonymous registration.
     ///
     /// # Errors
-    /// When the record holds no valid id.
+    /// When the record holds no valid ID.
     pub fn registrant(&self) -> Result<Option<UserId>, AbortError> {
         if self.registered_by.is_empty() {
             return Ok(None);

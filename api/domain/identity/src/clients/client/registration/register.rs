@@ -82,10 +82,10 @@ pub struct RegisteredClient {
     pub rejected_scopes: ScopeList,
 }
 
-/// Registers a client under a new id.
+/// Registers a client under a new ID.
 ///
 /// # Errors
-/// Inner: see [`RegistrationError`]; nothing is written then.
+/// Inner error: see [`RegistrationError`]; nothing is written then.
 pub fn register(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -127,7 +127,7 @@ pub fn register(
     crate::client::put(tx, &realm.key, id, &client)?;
     let ends_ms = tx.now().plus_ms(if user_id.is_some() { IDLE_LIFETIME_MS } else { UNUSED_LIFETIME_MS }).0;
     let registered_by = user_id.map(|user_id| user_id.0.to_vec()).unwrap_or_default();
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Registrations>((realm.key.clone(), id.clone()), ClientRegistration { registered_by, ends_ms })?;
     if let Some(user_id) = user_id {
         owner::add(tx, &realm.key, id, user_id)?;

@@ -14,7 +14,7 @@ use crate::{TxResult, reject};
 /// working immediately.
 ///
 /// # Errors
-/// Inner: see [`RegistrationError`]; nothing is written then.
+/// Inner error: see [`RegistrationError`]; nothing is written then.
 pub fn renew_secret(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -137,7 +137,7 @@ fn event_fields(
 fn render_message(event_type: &EventType, body: &AuditEventBody<'_>, specific: &[(&'static str, Value)]) -> String {
     let name = |field: &str| {
         let value = specific.iter().find(|(name, _)| *name == field).map(|(_, value)| value);
-        // Fall back to the id if the name no longer exists.
+        // Fall back to the ID if the name no longer exists.
         value
             .and_then(|value| ["name", "uuid"].iter().find_map(|part| value.get(part)?.as_str()))
             .unwrap_or(UNKNOWN_PRINCIPAL)

@@ -40,7 +40,7 @@ pub enum ConsentSource<'a> {
 pub struct CodeSeed {
     /// The code.
     pub code: [u8; 32],
-    /// The id of the grant.
+    /// The ID of the grant.
     pub grant: [u8; 16],
 }
 
@@ -54,8 +54,9 @@ impl std::fmt::Debug for CodeSeed {
 /// in this transaction.
 ///
 /// # Errors
-/// Inner error: the step that is needed first, never [`AuthorizeDecision::Grant`]. [`AuthorizeDecision::Consent`] after the user was
-/// asked means that the scopes to be granted differ from those that the page showed. Outer error: when storage fails.
+/// Inner error: the step that is needed first, never [`AuthorizeDecision::Grant`]. [`AuthorizeDecision::Consent`] after
+/// the user was asked means that the scopes to be granted differ from those that the page showed. Outer error: when
+/// storage fails.
 pub fn approve(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -109,7 +110,7 @@ pub fn approve(
         reused_ms: 0,
         dpop_key: request.dpop_key().filter(|_| tx.level() >= binding::SINCE).unwrap_or_default().to_owned(),
     };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Codes>((realm.key.clone(), code.hash()), row)?;
     Ok(TxDecision::Commit(Ok(granted.target.build_response(&[("code", code.reveal())]))))
 }

@@ -16,7 +16,7 @@ pub enum AuthorizePageError {
     /// The request has no `client_id`.
     #[error("client_id is missing")]
     ClientMissing,
-    /// No client has this id.
+    /// No client has this ID.
     #[error("client_id is unknown")]
     ClientUnknown,
     /// The client is disabled.
@@ -152,8 +152,8 @@ impl From<IssueTokenError> for AuthorizeError {
     }
 }
 
-/// An error in a request that identifies its client. [`super::refused`] decides whether it may be returned to that
-/// client.
+/// An error in a request that identifies its client. [`super::evaluate_error`] decides whether it may be returned to
+/// that client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuthorizeRedirectError {
     pub(super) client_id: ClientId,

@@ -37,7 +37,7 @@ pub enum AuthorizeDecision {
     SignAup,
     /// The user must be asked for consent.
     Consent(Box<ConsentPrompt>),
-    /// Nothing more is needed: [`super::approve`] issues the code.
+    /// Nothing more is needed: [`super::approve()`] issues the code.
     Grant(Box<ApprovedGrant>),
 }
 

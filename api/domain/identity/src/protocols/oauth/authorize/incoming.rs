@@ -60,7 +60,7 @@ impl SignedRequest {
     /// `jwks_uri`, if it has one.
     ///
     /// # Errors
-    /// Inner: see [`AuthorizeRequestError`]. Outer: when storage fails.
+    /// Inner error: see [`AuthorizeRequestError`]. Outer error: when storage fails.
     pub fn verify(
         &self,
         read: &impl Read,

@@ -1,8 +1,8 @@
 //! The logic of the authorization endpoint (RFC 6749 §4.1, OpenID Connect Core §3.1.2), without HTTP.
 //!
-//! [`IncomingRequest::parse`] validates a request as far as is possible without stored state. [`evaluate`] decides the next step
-//! for this client and user. [`approve`] evaluates the request again in the transaction that issues the code, so that
-//! no change since the user saw the consent page goes unnoticed.
+//! [`IncomingRequest::parse`] validates a request as far as is possible without stored state. [`evaluate()`] decides
+//! the next step for this client and user. [`approve()`] evaluates the request again in the transaction that issues the
+//! code, so that no change since the user saw the consent page goes unnoticed.
 
 mod approve;
 mod claims;

@@ -78,8 +78,8 @@ impl RequestUri {
 /// must be fresh random bytes.
 ///
 /// # Errors
-/// Inner: see [`AuthorizeRequestError`]; both kinds are reported to the client. Outer: when storage fails, or the cluster's
-/// upgrade is not finalised.
+/// Inner error: see [`AuthorizeRequestError`]; both kinds are reported to the client. Outer error: when storage fails,
+/// or the cluster's upgrade is not finalised.
 pub fn push(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -108,7 +108,7 @@ pub fn push(
     }
     let expires_ms = tx.now().plus_ms(PUSHED_REQUEST_LIFETIME_SECONDS * 1000).0;
     let row = PushedRequest { request: request.to_full_bytes(), browser: Vec::new(), expires_ms };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<PushedRequests>((realm.key.clone(), token.hash()), row)?;
     Ok(TxDecision::Commit(Ok(format!("{REQUEST_URI_PREFIX}{}", token.reveal()))))
 }
@@ -133,7 +133,8 @@ impl PushedRequest {
 /// Opens a pushed request and binds it to the browser whose token has the hash `browser`.
 ///
 /// # Errors
-/// Inner: the request has expired or was used, or belongs to another client or browser. Outer: when storage fails.
+/// Inner error: the request has expired or was used, or belongs to another client or browser. Outer error: when storage
+/// fails.
 pub fn open_pushed(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -155,7 +156,7 @@ pub fn open_pushed(
     }
     let expires_ms = tx.now().plus_ms(MAX_WAIT.as_secs() * 1000).0;
     let row = PushedRequest { browser: browser.as_bytes().to_vec(), expires_ms, ..row };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<PushedRequests>((realm.clone(), uri.hash), row)?;
     Ok(TxDecision::Commit(Ok(request)))
 }

@@ -61,7 +61,7 @@ pub(super) fn is_custom_scheme(registered: &str) -> bool {
 }
 
 /// Finds the registered redirect URI that matches the requested one. They must be equal byte for byte, except for the
-/// port of a loopback address. If `localhost` is set, the port of `localhost` may differ too.
+/// port of a loopback address. If `localhost` is set, the port of the host "localhost" may differ too.
 pub(crate) fn find_registered_uri<'a>(localhost: bool, registered: &'a [String], requested: &str) -> Option<&'a str> {
     let localhost = localhost.then_some(LOCALHOST);
     registered

@@ -197,9 +197,9 @@ impl FlowFixture {
         self.fixture.transact(|tx: &mut Tx<'_>| {
             let realm = realm::get(tx, &vo())?.unwrap();
             let session = self.load_session(tx);
-            let arrival = AuthorizeContext { request: &request, session: session.as_ref(), login_after_ms: None };
+            let context = AuthorizeContext { request: &request, session: session.as_ref(), login_after_ms: None };
             let consented = decision.as_ref().map_or(ConsentSource::Existing, ConsentSource::JustGiven);
-            approve(tx, &realm, &arrival, consented, &seed, &root())
+            approve(tx, &realm, &context, consented, &seed, &root())
         })
     }
 

@@ -88,8 +88,8 @@ pub struct RedeemedGrant {
 /// Redeems a code, which works only once. The caller must issue the tokens at the transaction's revision.
 ///
 /// # Errors
-/// Inner: see [`RedeemCodeError`]. The first [`RedeemCodeError::Reused`] is committed and revokes the grant. Outer: when
-/// storage fails, or this node is sealed.
+/// Inner error: see [`RedeemCodeError`]. The first [`RedeemCodeError::Reused`] is committed and revokes the grant.
+/// Outer error: when storage fails, or this node is sealed.
 pub fn redeem(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -127,7 +127,7 @@ pub fn redeem(
     let now = tx.now();
     let used =
         AuthorizationCode { used_ms: now.0, expires_ms: now.plus_ms(USED_CODE_RETENTION_MS).0, ..code.row.clone() };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Codes>(code.key, used)?;
     let (nonce, auth_time_requested) = (code.row.nonce, code.row.auth_time_requested);
     Ok(TxDecision::Commit(Ok(RedeemedGrant { permit, refresh, grant, grant_id: id, user, nonce, auth_time_requested })))
@@ -171,7 +171,7 @@ fn handle_reuse(
     }
     grant::revoke(tx, &realm.key, id)?;
     let row = AuthorizationCode { reused_ms: tx.now().0, ..code.row };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<Codes>(code.key, row)?;
     let changes = json!({"client": grant.client_id, "user": grant.user()?.to_string()});
     WriteAccess::from_verified_secret(&realm.key, caller).record_event(tx, "code.reuse", &id.to_string(), changes)?;

@@ -60,7 +60,7 @@ pub enum DeviceAuthorizationError {
 /// INDIGO IAM's clients send none and tokens are issued only against credentials. Wrong credentials are rejected.
 ///
 /// # Errors
-/// Inner: see [`ClientAuthError`]. Outer: when storage fails, or this node is sealed.
+/// Inner error: see [`ClientAuthError`]. Outer error: when storage fails, or this node is sealed.
 pub fn identify_client(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -81,7 +81,8 @@ pub fn identify_client(
 /// tokens are issued only against its credentials.
 ///
 /// # Errors
-/// Inner: see [`DeviceAuthorizationError`]; nothing is written then. Outer: when storage fails, or the cluster's level is too low.
+/// Inner error: see [`DeviceAuthorizationError`]; nothing is written then. Outer error: when storage fails, or the
+/// cluster's level is too low.
 pub fn create_authorization(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

@@ -20,7 +20,7 @@ use crate::session::LiveSession;
 /// random bytes.
 ///
 /// # Errors
-/// Inner: see [`UserCodeError`]. Outer: when storage fails.
+/// Inner error: see [`UserCodeError`]. Outer error: when storage fails.
 pub fn approve(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -89,7 +89,7 @@ fn approve_pending(
 /// this.
 ///
 /// # Errors
-/// Inner: see [`UserCodeError`]. Outer: when storage fails.
+/// Inner error: see [`UserCodeError`]. Outer error: when storage fails.
 pub fn deny(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

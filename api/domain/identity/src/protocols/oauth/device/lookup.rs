@@ -112,8 +112,8 @@ pub(super) fn build_prompt(
         return Ok(Err(UserCodeError::ClientUnavailable));
     };
     // A login after the device's request is a login for this request.
-    let arrival = AuthorizeContext { request: &request, session: Some(session), login_after_ms: Some(code.created_ms) };
-    if !authorize::is_session_acceptable(read, &client.row, session, &arrival) {
+    let context = AuthorizeContext { request: &request, session: Some(session), login_after_ms: Some(code.created_ms) };
+    if !authorize::is_session_acceptable(read, &client.row, session, &context) {
         return Ok(Err(UserCodeError::LoginRequired));
     }
     if let Err(error) = authorize::check_authentication_level(read, &realm.row, &client, session, &request)? {
@@ -133,7 +133,7 @@ pub(super) fn build_prompt(
 /// Returns the request with this user code, without changing it.
 ///
 /// # Errors
-/// Inner: see [`UserCodeError`]; an unknown code is counted as a failed attempt. Outer: when storage fails.
+/// Inner error: see [`UserCodeError`]; an unknown code is counted as a failed attempt. Outer error: when storage fails.
 pub fn lookup(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

@@ -1,10 +1,10 @@
 //! The device authorization grant (RFC 8628): a client without a browser shows a user code, and the user approves it in
 //! a browser elsewhere.
 //!
-//! [`authorization()`] issues the codes. A signed-in user enters the user code; [`lookup()`] returns the content of the page, and
-//! [`approve`] or [`deny`] records the decision. The client polls with its device code, and [`redeem()`] issues its
-//! tokens once. Remembered consent never applies here: otherwise an attacker could get a user's tokens just by sending
-//! them a link.
+//! [`create_authorization`] issues the codes. A signed-in user enters the user code; [`lookup()`] returns the content
+//! of the page, and [`approve`] or [`deny`] records the decision. The client polls with its device code, and
+//! [`redeem()`] issues its tokens once. Remembered consent never applies here: otherwise an attacker could get a user's
+//! tokens just by sending them a link.
 
 mod authorization;
 mod decide;

@@ -93,12 +93,13 @@ pub enum PollError {
     Grant(#[from] GrantError),
 }
 
-/// Handles a poll. Writes nothing before the user has approved, or once the code is redeemed. Within [`RETRY_WINDOW_MS`], a
-/// redeemed code returns the same refresh token again. The caller must issue the tokens at the transaction's revision.
+/// Handles a poll. Writes nothing before the user has approved, or once the code is redeemed. Within
+/// [`RETRY_WINDOW_MS`], a redeemed code returns the same refresh token again. The caller must issue the tokens at the
+/// transaction's revision.
 ///
 /// # Errors
-/// Inner: see [`PollError`]. The first [`PollError::Reused`] is committed and revokes the grant. Outer: when storage
-/// fails, or this node is sealed.
+/// Inner error: see [`PollError`]. The first [`PollError::Reused`] is committed and revokes the grant. Outer error:
+/// when storage fails, or this node is sealed.
 pub fn redeem(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

@@ -35,8 +35,8 @@ pub struct PresentedCertificate<'a> {
     pub certificate: &'a CertificateIdentity,
     /// The earliest expiry in the certificate chain, including proxies. The token expires no later.
     pub expires_at: Timestamp,
-    /// The groups and roles in the proxies' attribute certificates; see [`voms::proxy_fqans`]. The token includes no other
-    /// groups.
+    /// The groups and roles in the proxies' attribute certificates; see [`voms::proxy_fqans()`]. The token includes no
+    /// other groups.
     pub fqans: Option<&'a BTreeSet<Fqan>>,
     /// The token request. No refresh token is ever issued: it would outlive the proxy, and the certificate's holder can
     /// simply request another token.
@@ -46,7 +46,7 @@ pub struct PresentedCertificate<'a> {
 /// Grants the client a token for the user that the certificate is linked to.
 ///
 /// # Errors
-/// Inner: see [`CertificateGrantError`]; nothing is written then.
+/// Inner error: see [`CertificateGrantError`]; nothing is written then.
 pub fn redeem_certificate(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,

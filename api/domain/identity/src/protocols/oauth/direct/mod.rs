@@ -95,7 +95,7 @@ fn create_grant(
         audience_open: request.audience.is_open(),
         auth_time_ms: tx.now().0,
         amr: vec![amr.stored()],
-        born_revision: tx.revision().0,
+        created_revision: tx.revision().0,
         ..Grant::default()
     };
     let groups = authentication.groups.as_ref();

@@ -47,11 +47,11 @@ pub struct PresentedPassword<'a> {
     pub request: DirectGrantRequest<'a>,
 }
 
-/// Counts an attempt before the password is verified; see [`signin::begin`]. A client that may not use the grant type
+/// Counts an attempt before the password is verified; see [`signin::begin()`]. A client that may not use the grant type
 /// cannot try any password.
 ///
 /// # Errors
-/// Inner: see [`PasswordAttemptError`]; nothing is written then.
+/// Inner error: see [`PasswordAttemptError`]; nothing is written then.
 pub fn begin_password_attempt(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -69,7 +69,7 @@ pub fn begin_password_attempt(
 /// revision.
 ///
 /// # Errors
-/// Inner: see [`PasswordGrantError`]. After [`PasswordGrantError::Grant`], the transaction still commits that the
+/// Inner error: see [`PasswordGrantError`]. After [`PasswordGrantError::Grant`], the transaction still commits that the
 /// password was correct.
 pub fn redeem_password(
     tx: &mut Tx<'_>,

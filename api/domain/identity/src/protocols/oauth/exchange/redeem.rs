@@ -66,7 +66,8 @@ pub struct ExchangeOutcome {
 /// revision.
 ///
 /// # Errors
-/// Inner: see [`ExchangeError`]; nothing is written then. Outer: when storage fails, or this node is sealed.
+/// Inner error: see [`ExchangeError`]; nothing is written then. Outer error: when storage fails, or this node is
+/// sealed.
 pub fn redeem(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -144,7 +145,7 @@ pub fn redeem(
         audience_open: presented.audience.is_open(),
         auth_time_ms: auth_time_ms.unwrap_or_default(),
         amr: amr.iter().map(|amr| amr.stored()).collect(),
-        born_revision: tx.revision().0,
+        created_revision: tx.revision().0,
         actors,
         sid: String::new(),
         claims: None,

@@ -66,7 +66,7 @@ pub type ScopeCheckOutcome = (Scope, Option<ExchangeError>);
 /// scopes, and if not, why.
 ///
 /// # Errors
-/// Inner: the reason no exchange is permitted at all. Outer: when storage fails.
+/// Inner error: the reason no exchange is permitted at all. Outer error: when storage fails.
 pub fn explain(
     read: &impl Read,
     realm: &StoredRecord<Realms>,

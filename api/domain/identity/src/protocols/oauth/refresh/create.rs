@@ -46,7 +46,7 @@ pub(crate) fn create_family(
         expires_ms,
         bound_to: client.refresh_binding(),
     };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RefreshFamilies>((realm.key.clone(), id), row)?;
     Ok(token)
 }

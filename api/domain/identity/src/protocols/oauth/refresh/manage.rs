@@ -71,7 +71,7 @@ pub(crate) fn list(
 /// may revoke tokens of which they are the subject.
 ///
 /// # Errors
-/// Inner: the refresh token does not exist.
+/// Inner error: the refresh token does not exist.
 pub fn revoke_by_id(
     tx: &mut Tx<'_>,
     realm: &RealmId,

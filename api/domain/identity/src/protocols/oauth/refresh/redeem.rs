@@ -85,8 +85,8 @@ pub struct RefreshOutcome {
 /// must issue the access token at the transaction's revision.
 ///
 /// # Errors
-/// Inner: see [`RefreshGrantError`]; with [`RefreshGrantError::Reused`], the family's revocation is committed. Outer: when
-/// storage fails, or this node is sealed.
+/// Inner error: see [`RefreshGrantError`]; with [`RefreshGrantError::Reused`], the family's revocation is committed.
+/// Outer error: when storage fails, or this node is sealed.
 pub fn redeem(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
@@ -95,28 +95,28 @@ pub fn redeem(
     caller: &Caller,
 ) -> TxResult<RefreshOutcome, RefreshGrantError> {
     let Some(lookup) = find(tx, &realm.key, presented.token)? else { return reject(RefreshGrantError::NotFound) };
-    let record = lookup.family.row.grant()?.clone();
-    if record.client_id != client.id().as_str() {
+    let grant = lookup.family.row.grant()?.clone();
+    if grant.client_id != client.id().as_str() {
         return reject(RefreshGrantError::ClientMismatch);
     }
     let bound_to = &lookup.family.row.bound_to;
     if !bound_to.is_empty() && !client.possession().has_thumbprint(bound_to) {
         return reject(RefreshGrantError::BindingNotProven);
     }
-    let subject = match grant::validate(tx, &realm.key, &record, AccessMethod::RefreshToken)? {
+    let subject = match grant::validate(tx, &realm.key, &grant, AccessMethod::RefreshToken)? {
         Ok((_, subject)) => subject,
         Err(reason) => return reject(GrantError::Inactive(reason).into()),
     };
     let in_grace_period =
         lookup.position == TokenPosition::Previous && is_in_grace_period(tx, &lookup.family.row, client.method());
     if lookup.position != TokenPosition::Current && !in_grace_period {
-        return handle_reuse(tx, realm, &lookup, &record, caller);
+        return handle_reuse(tx, realm, &lookup, &grant, caller);
     }
-    let permit = match authorize_refresh(tx, realm, client, &record, lookup.id, presented)? {
+    let permit = match authorize_refresh(tx, realm, client, &grant, lookup.id, presented)? {
         Ok(permit) => permit,
         Err(error) => return reject(error),
     };
-    let outcome = |token| RefreshOutcome { permit, token, grant: record, grant_id: lookup.id, subject };
+    let outcome = |token| RefreshOutcome { permit, token, grant, grant_id: lookup.id, subject };
     if in_grace_period {
         return Ok(TxDecision::NoWrite(Ok(outcome(
             lookup.to_token(&lookup.secret.derive_successor(&lookup.family.row.seed)),
@@ -153,7 +153,7 @@ fn rotate(
         rotated_ms: tx.now().0,
         ..lookup.family.row.clone()
     };
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RefreshFamilies>(lookup.family.key.clone(), row)?;
     Ok(next)
 }
@@ -164,11 +164,11 @@ fn handle_reuse(
     tx: &mut Tx<'_>,
     realm: &StoredRecord<Realms>,
     lookup: &RefreshTokenLookup,
-    record: &Grant,
+    grant: &Grant,
     caller: &Caller,
 ) -> TxResult<RefreshOutcome, RefreshGrantError> {
     grant::revoke(tx, &realm.key, lookup.id)?;
-    let changes = json!({"client": record.client_id, "user": record.subject()?.to_string()});
+    let changes = json!({"client": grant.client_id, "user": grant.subject()?.to_string()});
     WriteAccess::from_verified_secret(&realm.key, caller).record_event(
         tx,
         "refresh.reuse",
@@ -182,14 +182,14 @@ fn authorize_refresh(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
-    record: &Grant,
+    grant: &Grant,
     id: GrantId,
     presented: &PresentedRefresh<'_>,
 ) -> Result<Result<TokenPermit, RefreshGrantError>, AbortError> {
-    let granted = record.scopes()?;
+    let granted = grant.scopes()?;
     let scopes = match presented.scopes.filter(|requested| !requested.is_empty()) {
         Some(requested) => match narrow_scopes(&granted, requested, &realm.row.path_scopes) {
-            Ok(scopes) => expand_capability_sets(read, realm, client, record, scopes)?,
+            Ok(scopes) => expand_capability_sets(read, realm, client, grant, scopes)?,
             Err(error) => return Ok(Err(error)),
         },
         None => retain_client_scopes(&granted, &client.record().scopes()?, &realm.row.path_scopes),
@@ -198,13 +198,14 @@ fn authorize_refresh(
     if scopes.is_empty() {
         return Ok(Err(RefreshGrantError::NoScope));
     }
-    let Some(audience) = record.narrow_audience(presented.audience) else {
+    let Some(audience) = grant.narrow_audience(presented.audience) else {
         return Ok(Err(GrantError::AudienceNotGranted.into()));
     };
-    let grant = GrantType::RefreshToken;
+    let grant_type = GrantType::RefreshToken;
     let expires_in = presented.expires_in;
-    let request = GrantTokenRequest { grant, scopes: &scopes, audience: &audience, expires_in, groups: None };
-    Ok(grant::authorize_token(read, realm, client, (id, record), &request)?
+    let request =
+        GrantTokenRequest { grant: grant_type, scopes: &scopes, audience: &audience, expires_in, groups: None };
+    Ok(grant::authorize_token(read, realm, client, (id, grant), &request)?
         .map_err(|error| GrantError::from(error).into()))
 }
 
@@ -234,21 +235,26 @@ fn expand_capability_sets(
     read: &impl Read,
     realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
-    record: &Grant,
+    grant: &Grant,
     requested: ScopeList,
 ) -> Result<ScopeList, AbortError> {
     let sets: ScopeList = requested.iter().filter(|scope| capability_set_group(scope).is_some()).cloned().collect();
-    let (false, DelegatedSubject::User(user)) = (sets.is_empty(), record.subject()?) else { return Ok(requested) };
-    let grant = GrantType::RefreshToken;
-    let preview =
-        PreviewRequest { client: client.stored(), user: Some(user), grant, scopes: Some(&sets), expires_in: None };
-    let (expanded, granted) = (token::preview_scopes(read, realm, &preview)?.unwrap_or_default(), record.scopes()?);
+    let (false, DelegatedSubject::User(user)) = (sets.is_empty(), grant.subject()?) else { return Ok(requested) };
+    let grant_type = GrantType::RefreshToken;
+    let preview = PreviewRequest {
+        client: client.stored(),
+        user: Some(user),
+        grant: grant_type,
+        scopes: Some(&sets),
+        expires_in: None,
+    };
+    let (expanded, granted) = (token::preview_scopes(read, realm, &preview)?.unwrap_or_default(), grant.scopes()?);
     let granted = HeldScopes::new(&granted, &realm.row.path_scopes);
     Ok(requested.iter().chain(expanded.iter().filter(|scope| granted.allows(scope))).cloned().collect())
 }
 
 /// Returns the granted scopes, except those that have since been removed from the client.
 fn retain_client_scopes(granted: &ScopeList, client: &ScopeList, path_scopes: &[String]) -> ScopeList {
-    let record = HeldScopes::new(client, path_scopes);
-    granted.iter().filter(|scope| record.allows(scope)).cloned().collect()
+    let client_scopes = HeldScopes::new(client, path_scopes);
+    granted.iter().filter(|scope| client_scopes.allows(scope)).cloned().collect()
 }

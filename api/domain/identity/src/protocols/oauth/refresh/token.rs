@@ -6,7 +6,7 @@
 //!
 //! - `grant`: the grant's 128-bit ID in base64url (22 characters), by which the family is found.
 //! - `secret`: 256 bits, of which the store keeps the SHA-256 hash.
-//! - `compute_tag`: 128 bits of an HMAC-SHA-256 over the grant and the secret, under the realm's key. It distinguishes a token
+//! - `tag`: 128 bits of an HMAC-SHA-256 over the grant and the secret, under the realm's key. It distinguishes a token
 //!   that was replaced long ago from one that was never issued, so an attacker who has seen a grant's ID in an access
 //!   token can't forge a "replaced" token to revoke the family.
 //!

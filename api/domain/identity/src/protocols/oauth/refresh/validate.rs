@@ -107,7 +107,7 @@ pub(crate) fn reissue_first_token(
 /// Validates a refresh token and returns its family. `read` must be linearizable.
 ///
 /// # Errors
-/// Inner: see [`RefreshTokenError`]. Outer: when storage fails, or this node is sealed.
+/// Inner error: see [`RefreshTokenError`]. Outer error: when storage fails, or this node is sealed.
 pub fn validate(
     read: &impl Read,
     realm: &RealmId,

@@ -38,7 +38,7 @@ pub(super) fn repeat(
             retain_identities(&mut row, newest.map(|newest| newest.row).as_ref());
         }
         RevocationKind::Password => match last.map(|last| last.get::<Passwords>(&key)).transpose()?.flatten() {
-            // Cannot fail with `Taken`: the table has no unique index.
+            // Cannot fail with `DuplicateKeyError`: the table has no unique index.
             Some(new) => drop(tx.put::<Passwords>(key.clone(), new.row)?),
             // The password was removed, was deleted with the user, or is distrusted.
             None => drop(tx.delete::<Passwords>(&key)?),
@@ -57,7 +57,7 @@ pub(super) fn repeat(
     let changed = row != stored.row;
     if changed {
         row.modified_ms = now.0;
-        // Cannot fail with `Taken`: no value was added that another user could have.
+        // Cannot fail with `DuplicateKeyError`: no value was added that another user could have.
         let _ = tx.put::<Users>(key.clone(), row)?;
     }
     if revokes_tokens {
@@ -79,7 +79,7 @@ fn copy_factors(tx: &mut Tx<'_>, last: &impl Read, key: (RealmId, UserId)) -> Re
     if newest.is_empty() {
         tx.delete::<SecondFactors>(&key)?;
     } else {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<SecondFactors>(key, newest)?;
     }
     Ok(true)

@@ -13,10 +13,11 @@ pub(in crate::realms::restore) fn is_deleted(
     realm: &RealmId,
     role: &RoleName,
 ) -> Result<bool, AbortError> {
-    let Some(born) = CatalogueCache::new(read, realm).find_role(role)?.map(|role| role.created_revision) else {
+    let Some(created_revision) = CatalogueCache::new(read, realm).find_role(role)?.map(|role| role.created_revision)
+    else {
         return Ok(false);
     };
-    Ok(CatalogueCache::new(last, realm).find_live_role(role, born)?.is_none())
+    Ok(CatalogueCache::new(last, realm).find_live_role(role, created_revision)?.is_none())
 }
 
 /// Returns the roles that a role includes in `read` but no longer in `last`.
@@ -30,7 +31,8 @@ pub(in crate::realms::restore) fn lost_includes(
     let Some(new) = CatalogueCache::new(last, realm).find_live_role(role, old.created_revision)?.cloned() else {
         return Ok(Vec::new());
     };
-    let lost = old.includes.into_iter().filter(|(name, born)| new.includes.get(name) != Some(born));
+    let lost =
+        old.includes.into_iter().filter(|(name, created_revision)| new.includes.get(name) != Some(created_revision));
     Ok(lost.map(|(name, _)| name).collect())
 }
 
@@ -44,7 +46,7 @@ pub(super) fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName) -> Resul
     if catalogue.roles.is_empty() {
         return tx.delete::<RoleCatalogues>(&key);
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RoleCatalogues>(key, catalogue)?;
     Ok(true)
 }
@@ -60,7 +62,7 @@ pub(super) fn remove_includes(
     let mut catalogue = CatalogueCache::new(tx, realm).get(role.application())?.clone();
     let Some(definition) = catalogue.roles.get_mut(role.name()).filter(|_| !lost.is_empty()) else { return Ok(false) };
     definition.includes.retain(|name, _| !lost.contains(name));
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<RoleCatalogues>((realm.clone(), role.application().to_owned()), catalogue)?;
     Ok(true)
 }

@@ -24,7 +24,7 @@ pub(super) fn repeat(
             row.status_changed_revision = tx.revision().0;
             row.status_changed_by = revocation.author.to_string();
         }
-        // A deleted client may have a successor of the same id.
+        // A deleted client may have a successor of the same ID.
         (RevocationKind::ClientSecret | RevocationKind::ClientDeletion, Some(last)) => {
             copy_credentials(&mut row, last.row)?;
         }
@@ -36,7 +36,7 @@ pub(super) fn repeat(
     }
     let changed = row != stored.row;
     if changed {
-        // Cannot fail with `Taken`: the table has no unique index.
+        // Cannot fail with `DuplicateKeyError`: the table has no unique index.
         let _ = tx.put::<Clients>(stored.key.clone(), row)?;
     }
     if revokes_tokens {

@@ -42,8 +42,8 @@ pub fn repeat_revocation(tx: &mut Tx<'_>, last: &impl Read, revocation: &Revocat
     repeat_revocation_with(tx, last, revocation, true)
 }
 
-/// Like [`repeat_revocation`]. If `copies_credentials` is `false`, a replaced password or client credential is removed, and second
-/// factors stay as they are at the restore point.
+/// Like [`repeat_revocation`]. If `copies_credentials` is `false`, a replaced password or client credential is removed,
+/// and second factors stay as they are at the restore point.
 pub(super) fn repeat_revocation_with(
     tx: &mut Tx<'_>,
     last: &impl Read,
@@ -121,7 +121,7 @@ fn repeat_in_realm(
         RevocationTarget::Token(jti) => {
             let key = (realm.clone(), jti.clone());
             let Some(revoked) = last.get::<RevokedTokens>(&key)? else { return Ok(false) };
-            // Cannot fail with `Taken`: the table has no unique index.
+            // Cannot fail with `DuplicateKeyError`: the table has no unique index.
             let _ = tx.put::<RevokedTokens>(key, revoked.row)?;
             Ok(true)
         }
@@ -140,7 +140,7 @@ fn repeat_in_realm(
                 let later =
                     tx.get::<RoleGrants>(&key)?.filter(|held| held.row.ends_ms == 0 || end_ms < held.row.ends_ms);
                 let Some(held) = later else { return Ok(false) };
-                // Cannot fail with `Taken`: the table has no unique index.
+                // Cannot fail with `DuplicateKeyError`: the table has no unique index.
                 let _ = tx.put::<RoleGrants>(key, RoleGrant { ends_ms: end_ms, ..held.row })?;
                 return Ok(true);
             }
@@ -158,7 +158,7 @@ fn repeat_in_realm(
             let later =
                 tx.get::<RoleAssignments>(&key)?.filter(|held| held.row.ends_ms == 0 || ends_ms < held.row.ends_ms);
             let Some(held) = later else { return Ok(false) };
-            // Cannot fail with `Taken`: the table has no unique index.
+            // Cannot fail with `DuplicateKeyError`: the table has no unique index.
             let _ = tx.put::<RoleAssignments>(key, RoleAssignment { ends_ms, ..held.row })?;
             Ok(true)
         }

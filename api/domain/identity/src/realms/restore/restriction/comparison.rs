@@ -83,7 +83,7 @@ impl<'a> StateComparison<'a> {
         Ok(group::get(self.past, realm, id)?.is_some() && group::get(self.last, realm, id)?.is_some())
     }
 
-    /// Returns the full name of a group at the restore point, or else its id.
+    /// Returns the full name of a group at the restore point, or else its ID.
     pub(in crate::realms::restore) fn group_name(&self, realm: &RealmId, id: GroupId) -> Result<String, AbortError> {
         Ok(group::full_name(self.past, realm, id)?.unwrap_or_else(|| id.to_string()))
     }

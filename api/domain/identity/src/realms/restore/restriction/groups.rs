@@ -34,12 +34,12 @@ pub(crate) fn compare_group(states: &StateComparison<'_>, change: &RowChange<Gro
 /// Returns whether a policy that can deny refers to a role, or to a role that it includes.
 fn is_denying_role(states: &StateComparison<'_>, realm: &RealmId, role: &RoleName) -> Result<bool, AbortError> {
     let mut catalogues = CatalogueCache::new(states.past, realm);
-    let (Some(denials), Some(born)) =
+    let (Some(denials), Some(created_revision)) =
         (states.denials(realm), catalogues.find_role(role)?.map(|role| role.created_revision))
     else {
         return Ok(false);
     };
-    Ok(catalogues.expand(role, born, &|_| true)?.iter().any(|role| denials.mentions(role.name())))
+    Ok(catalogues.expand(role, created_revision, &|_| true)?.iter().any(|role| denials.mentions(role.name())))
 }
 
 fn is_denying_group(states: &StateComparison<'_>, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
@@ -111,7 +111,7 @@ pub(crate) fn compare_assignment(
             format!("the role {role} starts later")
         }
         (Some(old), Some(new))
-            if (old.born != new.born
+            if (old.created_revision != new.created_revision
                 || is_shorter((new.starts_ms, new.ends_ms), (old.starts_ms, old.ends_ms), now))
                 && is_denying_role(states, realm, role)? =>
         {

@@ -1,7 +1,7 @@
 //! Restrictions that comparing the two states cannot find, because a later change hides them. Audit events report them.
 //!
-//! Deleting a user or client hides the changes before it. They matter as soon as the deletion is left out, or the restored user or
-//! client is resumed. A left-out author hides another author's restriction by undoing it.
+//! Deleting a user or client hides the changes before it. They matter as soon as the deletion is left out, or the
+//! restored user or client is resumed. A left-out author hides another author's restriction by undoing it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -39,7 +39,8 @@ const REALM_TOPICS: [(&str, &str); 11] = [
     ("vo.update", "VO"),
 ];
 
-/// An event that may narrow access or undo a restriction, and whose effect a restore otherwise reads from the last state.
+/// An event that may narrow access or undo a restriction, and whose effect a restore otherwise reads from the last
+/// state.
 #[derive(Clone, Debug)]
 pub(in crate::realms::restore) struct AuditedChange {
     /// A user, a client or the realm.
@@ -126,7 +127,7 @@ impl AuditedChange {
         user: UserId,
     ) -> Result<ExtractScope, AbortError> {
         let Some(changed) = self.group else {
-            // `removed_credentials` reports the identities that a deleted user loses.
+            // `list_removed_credentials` reports the identities that a deleted user loses.
             let is_reported = self.description == IDENTITIES_CHANGED && !states.has_user(realm, user)?;
             return Ok(if self.topic == FACTORS_TOPIC || is_reported {
                 ExtractScope::Nothing

@@ -1,7 +1,7 @@
 //! Changes after the restore point that narrowed access, and that a restore reverts.
 //!
-//! They are found by comparing the two states, so they do not depend on audit events. Where the effect of a change is not
-//! known, it is listed.
+//! They are found by comparing the two states, so they do not depend on audit events. Where the effect of a change is
+//! not known, it is listed.
 
 pub(crate) mod clients;
 mod comparison;
@@ -38,11 +38,11 @@ const DELETED_HEADING: &str = "deleted users and clients";
 /// A change that narrowed access and is reverted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Restriction {
-    /// The realm's id; empty for the cluster.
+    /// The realm's ID; empty for the cluster.
     pub realm: String,
     /// The name of the table that was changed.
     pub table: &'static str,
-    /// The user whose access was narrowed, and their user name. Only the id is stored.
+    /// The user whose access was narrowed, and their user name. Only the ID is stored.
     pub user: Option<(UserId, String)>,
     /// The extracts that warn about the change. This field is not stored.
     pub extract_scope: ExtractScope,

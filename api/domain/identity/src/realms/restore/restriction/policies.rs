@@ -33,7 +33,7 @@ pub(crate) fn compare_realm_scope(_: &StateComparison<'_>, change: &RowChange<Re
     let effect = |row: &RealmScope| RealmScope { description: String::new(), ..row.clone() };
     let (before, after) = (change.before.as_ref().map(effect), change.after.as_ref().map(effect));
     Ok(match (&before, &after) {
-        // A new scope can get the id of a deleted one.
+        // A new scope can get the ID of a deleted one.
         (Some(old), Some(new)) if old.value != new.value => {
             Some(AccessReduction::new(format!("scope {}: replaced by {}", old.value, new.value)))
         }

@@ -21,7 +21,7 @@ pub struct RevertedRestriction {
     /// The name of the table that was changed.
     #[prost(string, tag = "1")]
     pub table: String,
-    /// The id of the user whose access was narrowed; empty if the change is not about one user.
+    /// The ID of the user whose access was narrowed; empty if the change is not about one user.
     #[prost(bytes = "vec", tag = "2")]
     pub user: Vec<u8>,
     /// The change, as one line.
@@ -37,7 +37,7 @@ impl RevertedRestriction {
     }
 }
 
-/// The realm's id (empty for the cluster), the incarnation that the restore began, and a serial number.
+/// The realm's ID (empty for the cluster), the incarnation that the restore began, and a serial number.
 pub type RevertedKey = (String, u64, u64);
 
 /// Reverted restrictions that no operator has acknowledged yet.

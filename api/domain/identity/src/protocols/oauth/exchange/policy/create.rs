@@ -44,7 +44,7 @@ impl ClassifiedError for CreateExchangePolicyError {
 /// Creates an exchange policy. It applies to every exchange after the commit; tokens from earlier exchanges stay valid.
 ///
 /// # Errors
-/// Inner: see [`CreateExchangePolicyError`]; nothing is written then.
+/// Inner error: see [`CreateExchangePolicyError`]; nothing is written then.
 pub fn create(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -74,7 +74,7 @@ pub fn create(
     }
     let id = ExchangePolicyId(others.last().map_or(0, |last| last.key.1.0).saturating_add(1));
     let row = fields.to_row(tx.now().0);
-    // Cannot fail with `AlreadyExists`: the table has no unique index.
+    // Cannot fail with `DuplicateKeyError`: the table has no unique index.
     let _ = tx.put::<ExchangePolicies>((realm.clone(), id), row.clone())?;
     allowed.record_event(tx, "exchange_policy.create", &id.to_string(), to_audit_json(&fields))?;
     Ok(TxDecision::Commit(Ok((id, row))))

@@ -23,7 +23,7 @@ impl ClassifiedError for ExchangePolicyNotFoundError {
 /// Deletes an exchange policy. Tokens that were exchanged under it stay valid.
 ///
 /// # Errors
-/// Inner: the policy does not exist.
+/// Inner error: the policy does not exist.
 pub fn delete(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -13,7 +13,7 @@ use crate::groups::undo::{MembershipPeriods, load_memberships};
 
 /// The kind of a bulk action, without its argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum BulkActionKind {
+pub(crate) enum BulkActionKind {
     Suspend,
     Resume,
     AddToGroup,
@@ -31,19 +31,19 @@ impl BulkActionKind {
     ];
 
     /// Parses the kind from a form.
-    pub(super) fn from_form(form: &Form) -> Option<Self> {
+    pub(crate) fn from_form(form: &Form) -> Option<Self> {
         let name = form.get("act")?;
         Self::ALL.into_iter().find(|(_, known)| *known == name).map(|(kind, _)| kind)
     }
 
     /// Returns the name that [`from_form`](Self::from_form) parses.
-    pub(super) fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         Self::ALL.into_iter().find(|(kind, _)| *kind == self).map_or("", |(_, name)| name)
     }
 
     /// Returns whether a user must be active (`true`) or suspended (`false`) for the action to have an effect, or
     /// `None` if it does not matter.
-    pub(super) const fn required_active_state(self) -> Option<bool> {
+    pub(crate) const fn required_active_state(self) -> Option<bool> {
         match self {
             Self::Suspend => Some(true),
             Self::Resume => Some(false),

@@ -11,9 +11,9 @@ use woad_identity::{RequestId, realm};
 use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::PAGE_SIZE;
+use super::list::render;
 use super::outcome::{DecisionOutcome, outcomes_url};
 use super::row::REQUEST_FIELD_PREFIX;
-use super::show::render;
 use woad_ui::error::PageError;
 use woad_ui::page;
 

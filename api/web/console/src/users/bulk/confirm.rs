@@ -13,8 +13,8 @@ use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 use woad_ui::menu::MenuSection;
 
-use super::bulk::{BulkTargets, MAX_LISTED_NAMES, ReturnTarget, UserSelection};
-use super::bulk_action::BulkActionKind;
+use super::action::BulkActionKind;
+use super::submit::{BulkTargets, MAX_LISTED_NAMES, ReturnTarget, UserSelection};
 
 /// The content of a confirmation page.
 pub(super) struct BulkPrompt {
@@ -24,7 +24,7 @@ pub(super) struct BulkPrompt {
     pub(super) found: BulkTargets,
     /// The last user already processed.
     pub(super) after: Option<UserId>,
-    /// The value of [`Act::argument`](super::bulk_action::Act::argument); `None` if the page asks for it.
+    /// The value of [`BulkAction::argument`](super::action::BulkAction::argument); `None` if the page asks for it.
     pub(super) about: Option<String>,
     pub(super) inputs: Vec<FormInput>,
     pub(super) errors: FormErrors,
@@ -59,7 +59,7 @@ const fn title_keys(kind: BulkActionKind) -> (&'static str, &'static str) {
 }
 
 /// Returns the message key for an action's button.
-pub(super) const fn label_key(kind: BulkActionKind) -> &'static str {
+pub(crate) const fn label_key(kind: BulkActionKind) -> &'static str {
     match kind {
         BulkActionKind::Suspend => "people-suspend",
         BulkActionKind::Resume => "people-let-in",

@@ -15,9 +15,9 @@ use woad_ui::error::PageError;
 use woad_ui::flash::FlashMessage;
 use woad_ui::i18n::Lang;
 
-use super::bulk::{MAX_LISTED_NAMES, MAX_NAME_CHARS, ReturnTarget, confirmation_token};
-use super::bulk_action::{ActionEffect, BulkAction, BulkActionKind};
-use super::bulk_confirm;
+use super::action::{ActionEffect, BulkAction, BulkActionKind};
+use super::confirm;
+use super::submit::{MAX_LISTED_NAMES, MAX_NAME_CHARS, ReturnTarget, confirmation_token};
 use crate::groups::undo::{self, MembershipUndo};
 use crate::groups::{multiline_outcome, with_undo_fields};
 
@@ -161,7 +161,7 @@ impl BulkActionSummary {
         let mut all = Vec::new();
         if changed > 0 {
             let single: Vec<ResourceId> = self.changed.iter().filter(|_| changed == 1).map(|(id, _)| *id).collect();
-            all.push(bulk_confirm::format_for_users(
+            all.push(confirm::format_for_users(
                 lang,
                 result_keys(action.kind()),
                 &load_names(visitor, &single).await?,

@@ -14,8 +14,8 @@ use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::menu::MenuSection;
 
 use super::row::{RegistrationRow, matches_search};
-use super::tabs::{RequestsTab, build_tabs};
 use super::{PAGE_SIZE, outcome};
+use crate::requests::tabs::{RequestsTab, build_tabs};
 use woad_ui::error::PageError;
 use woad_ui::layout::PageLayout;
 use woad_ui::page;

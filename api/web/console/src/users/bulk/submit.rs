@@ -22,11 +22,11 @@ use woad_ui::form_errors::FormErrors;
 use woad_ui::i18n::Lang;
 use woad_ui::input::FormInput;
 
-use super::bulk_action::{BulkAction, BulkActionKind};
-use super::bulk_confirm::{self, BulkPrompt};
-use super::bulk_run::{self, undo_memberships};
-use super::filter::UserFilter;
+use super::action::{BulkAction, BulkActionKind};
+use super::apply::{self, undo_memberships};
+use super::confirm::{self, BulkPrompt};
 use crate::groups::picker::{self, GroupScope, GroupSelection};
+use crate::users::filter::UserFilter;
 
 /// The prefix of the checkbox names, which is followed by the user ID.
 const USER_PREFIX: &str = "person-";
@@ -120,7 +120,7 @@ async fn find_targets(
     kind: BulkActionKind,
     after: Option<UserId>,
 ) -> Result<BulkTargets, PageError> {
-    let now_ms = super::cluster_time_ms(visitor).await?;
+    let now_ms = crate::users::cluster_time_ms(visitor).await?;
     let permission =
         if matches!(selection, UserSelection::Matching(_)) { Permission::ReadUsers } else { Permission::SearchUsers };
     let targets = visitor.read_listings(permission, |reader, lists| {
@@ -216,7 +216,7 @@ fn no_targets_outcome(lang: Lang, kind: BulkActionKind, selection: &UserSelectio
 }
 
 /// Confirms, applies or undoes a bulk action.
-pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let (lang, form) = (visitor.lang(), visitor.form());
     let return_target = ReturnTarget::from_form(form);
@@ -235,15 +235,13 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
     let confirmed = !visitor.is_redisplay() && visitor.has_confirmed(&targets.confirmation_token(kind));
     let action = match parse_action(&visitor, kind, confirmed).await? {
-        Ok(action) if confirmed || (!visitor.is_redisplay() && !bulk_confirm::is_needed(kind, targets.ids.len())) => {
-            action
-        }
+        Ok(action) if confirmed || (!visitor.is_redisplay() && !confirm::is_needed(kind, targets.ids.len())) => action,
         other => {
             let argument = form.get("about").map(str::to_owned);
             let inputs = if argument.is_some() { Vec::new() } else { build_inputs(&visitor, kind).await? };
             let errors = other.err().unwrap_or_default();
             let result = Vec::new();
-            return bulk_confirm::render(
+            return confirm::render(
                 &visitor,
                 BulkPrompt {
                     kind,
@@ -260,7 +258,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             .await;
         }
     };
-    let result = bulk_run::apply_to_all(&visitor, &targets.ids, action).await?;
+    let result = apply::apply_to_all(&visitor, &targets.ids, action).await?;
     let (last, outcome) = (result.last(), result.into_outcome(&visitor, action, &return_target).await?);
     // The time limit may have been reached: offer to continue with the remaining users.
     if last.map(|id| id.0) != targets.ids.last().copied() {
@@ -279,7 +277,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 errors,
                 progress: result,
             };
-            return bulk_confirm::render(&visitor, prompt).await;
+            return confirm::render(&visitor, prompt).await;
         }
     }
     visitor.redirect_with_outcome(&return_target.href(), outcome).await

@@ -1,0 +1,10 @@
+//! Bulk actions on users: the actions, their confirmation page, and how they are applied.
+
+mod action;
+mod apply;
+mod confirm;
+mod submit;
+
+pub(super) use action::BulkActionKind;
+pub(super) use confirm::label_key;
+pub(super) use submit::submit;
