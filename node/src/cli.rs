@@ -24,7 +24,7 @@ pub struct Cli {
 pub enum Command {
     /// Run the node until SIGTERM or SIGINT.
     Run,
-    /// Run a local development server with one user and one client, and print the settings that an application needs.
+    /// Run a local development server with test users and a client, and print the client's settings.
     Dev(dev::DevArgs),
     /// Check the configuration, the files it refers to and their modes, and print the findings. Exits with code 1 if
     /// the node would not start.

@@ -216,7 +216,7 @@ pub struct CreateAdministratorRequest {
     #[arg(long, value_name = "NAME", default_value = "admin")]
     pub user_name: String,
     /// Email address of the administrator.
-    #[arg(long, value_name = "MAIL", default_value = "", hide_default_value = true)]
+    #[arg(long, value_name = "EMAIL", default_value = "", hide_default_value = true)]
     #[serde(default)]
     pub email: String,
     /// First name.

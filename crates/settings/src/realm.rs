@@ -136,7 +136,7 @@ macro_rules! realm_settings {
             certificate_host: String = String::new(),
 
             /// The users who may register clients, besides operators: `nobody`, `people` (signed-in users) or `anyone`.
-            #[shown(label = "client registration", option = "client-registration", value = Text("WHO"))]
+            #[shown(label = "client registration", option = "client-registration", value = Text("POLICY"))]
             #[stored(int32, tag = "28", since = 2, limits = any, right = Operate)]
             client_registration: ClientRegistrationPolicy = ClientRegistrationPolicy::Users,
 
@@ -182,7 +182,7 @@ macro_rules! realm_settings {
 
             /// Self-registration at /register: off, approval (each request must be approved), or open (verifying an
             /// email address is enough to get an account).
-            #[shown(label = "self-registration", option = "registration", value = Text("HOW"))]
+            #[shown(label = "self-registration", option = "registration", value = Text("MODE"))]
             #[stored(int32, tag = "40", since = 3, limits = any, right = Administer)]
             registration: RegistrationMode = RegistrationMode::Off,
 
@@ -200,7 +200,7 @@ macro_rules! realm_settings {
 
             /// The users who must use multi-factor authentication: `nobody`, `administrators`, `roles` (every user with
             /// a role) or `everybody`.
-            #[shown(label = "MFA required for", option = "second-factor-for", value = Text("WHOM"))]
+            #[shown(label = "MFA required for", option = "second-factor-for", value = Text("USERS"))]
             #[stored(int32, tag = "55", since = 3, limits = any, right = Administer)]
             second_factor_for: MfaRequirement = MfaRequirement::Nobody,
 

@@ -12,7 +12,7 @@ use super::restore_point::{RestorePoint, parse_restore_point};
 #[derive(Clone, Debug, Args)]
 pub struct RestoreArgs {
     /// The backup target: a directory, or `s3://BUCKET/PREFIX`.
-    #[arg(long, value_name = "PLACE", value_parser = parse_address)]
+    #[arg(long, value_name = "TARGET", value_parser = parse_address)]
     pub(super) from: TargetAddress,
     /// The restore point: a time with its time zone ("2026-12-18 10:00:04+01:00", or ...Z for UTC), or the index of the
     /// last log entry to include. Default: everything that was saved.

@@ -364,7 +364,7 @@ async fn change_above_the_usual_request_size_is_validated_as_a_whole() -> Result
     // Each client is about 20 kB.
     let uris = json!((0..20).map(|number| format!("https://a.example/{number:0>1000}")).collect::<Vec<_>>());
     let before = fixture.woadctl("config export main")?;
-    for (clients, expected_error) in [(60, "nobody"), (420, "more than 8 MiB")] {
+    for (clients, expected_error) in [(60, "nobody"), (420, "larger than 8 MiB")] {
         let mut text = "roles: {c0/editor: {groups: [nobody]}}\nclients:\n".to_owned();
         for number in 0..clients {
             writeln!(

@@ -103,7 +103,8 @@ async fn signature_is_rejected_if_the_aup_changed_meanwhile() {
     let response = browser.submit_form("/rules", &page, &[]).await;
     assert_eq!(response.status, 409);
     assert!(
-        response.contains_text("The rules were changed while you were reading.") && response.contains_text("AtOnce"),
+        response.contains_text("The rules were changed while you were reading.")
+            && response.contains_text("Immediately"),
         "{}",
         response.text
     );

@@ -235,7 +235,7 @@ mod tests {
             ("backup.every=daily", "backup.every: expected a duration such as 24h"),
             ("backup.every=0s", "a whole number of seconds, at least 1"),
             ("backup.every=9999y", "at most 36500 days"),
-            ("backup.log_cap=much", "backup.log_cap: a size such as 4GiB"),
+            ("backup.log_cap=much", "backup.log_cap: expected a size such as 4GiB"),
             ("backup.to=", "backup.to has no default"),
         ] {
             let text = parse_body(line).unwrap_err();

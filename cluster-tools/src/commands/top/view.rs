@@ -256,6 +256,6 @@ mod tests {
         assert_eq!(lines[3], ["1", "leads", "200", "0", "10", "ms", "-", "3", "100", "MiB", "-", "-", "-"], "{text}");
         assert_eq!(lines[4][..4], ["2", "up", "-", "-"], "{text}");
         assert_eq!(lines[7], ["client_credentials", "200", "0"], "{text}");
-        assert_eq!(lines[9], ["Newest", "whole", "backup:", "none"], "{text}");
+        assert_eq!(lines[9], ["Latest", "verified", "backup:", "none"], "{text}");
     }
 }

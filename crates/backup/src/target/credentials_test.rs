@@ -40,7 +40,7 @@ fn errors_describe_the_problem_without_the_value() {
         ("access_key_id=a", "secret_access_key is missing"),
         ("s3cret", "line 1 is not `key = value`"),
         ("s3cret=a", "line 1 has an unknown key"),
-        ("access_key_id=a\nsecret_access_key=s3cret # mine", "line 2: secret_access_key has a space"),
+        ("access_key_id=a\nsecret_access_key=s3cret # mine", "line 2: secret_access_key contains a space"),
         (&format!("{keys}[b]\nsecret_access_key=s3cret2"), "line 4 has a second secret_access_key"),
         (&format!("{keys}endpoint=minio:9000"), "https://HOST:PORT"),
         (&format!("{keys}endpoint=https://a:s3cret@minio"), "contains a user name"),

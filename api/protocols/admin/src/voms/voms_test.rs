@@ -101,7 +101,7 @@ async fn invalid_requests_are_rejected_with_a_reason() {
         (with(new("other", 1), json!({"settings": {"max_lifetime_seconds": 1}})), 400, "invalid-vo", "10 minutes"),
         (with(new("other", 1), json!({"subject": "x"})), 400, "invalid-vo", "subject"),
         (with(new("other", 1), json!({"certificate": CERTIFICATE})), 400, "unusable-signer", "none of the VO's keys"),
-        (with(new("other", 1), json!({"key": KEY})), 400, "unusable-signer", "no PEM certificate found"),
+        (with(new("other", 1), json!({"key": KEY})), 400, "unusable-signer", "No PEM certificate found"),
         (
             with(new("other", 1), json!({"certificate": CERTIFICATE, "key": KEY, "host": "x.example"})),
             400,

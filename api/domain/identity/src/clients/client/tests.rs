@@ -284,7 +284,7 @@ fn id_tokens_are_signed_with_rs256_by_default() {
     assert_eq!(signs(&set("ES256").unwrap()), "ES256");
     assert_eq!(signs(&set("").unwrap()), "RS256");
     let error = set("none").unwrap_err().to_string();
-    assert!(error.starts_with("invalid id_token_signed_response_alg: RS256, ES256, "), "{error}");
+    assert!(error.starts_with("invalid id_token_signed_response_alg: one of RS256, RS384, "), "{error}");
     let old = Client { id_token_signed_response_alg: 0, ..row };
     assert_eq!((signs(&old), to_object(&id("web"), &old).unwrap().id_token_signed_response_alg), ("ES256", None));
 }

@@ -439,10 +439,10 @@ fn each_group_is_explained_with_its_scope() {
         [
             "cms /cms Compulsory wlcg.groups",
             "cms/ALARM /cms/ALARM Optional wlcg.groups:/cms/ALARM",
-            "cms/Role=fake Character",
+            "cms/Role=fake InvalidCharacter",
             "cms/VO-Admin /cms/Role=VO-Admin Role wlcg.groups:/cms/VO-Admin",
             "cms/uscms /cms/uscms Optional wlcg.groups:/cms/uscms",
-            "cms/with space Character",
+            "cms/with space InvalidCharacter",
         ]
     );
 }

@@ -17,6 +17,7 @@ use crate::scim::projection::AttributeProjection;
 /// A group with only the requested attributes.
 #[derive(Debug, serde::Serialize, schemars::JsonSchema)]
 #[serde(transparent)]
+#[schemars(rename = "ListedGroup")]
 pub(super) struct PartialGroup(#[schemars(with = "GroupObject")] Value);
 
 type ListResult<T> = Result<ScimResponse<Json<ListResponse<T>>>, IamError>;

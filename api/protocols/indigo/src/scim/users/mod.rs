@@ -65,6 +65,7 @@ pub(super) fn load_user_object<R: Read>(
 /// A user, without the attributes that the caller may not see or did not request.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(transparent)]
+#[schemars(rename = "PersonPart")]
 pub(super) struct PartialUser(#[schemars(with = "UserObject")] Value);
 
 /// Returns a user as the caller may see them. A client sees only the parts of its own user that its scopes cover.

@@ -126,7 +126,7 @@ fn a_user_without_a_name_is_logged_by_id() {
         (&unknown_user["principal"], &unknown_user["account"]["name"]),
         (&json!(UNKNOWN_PRINCIPAL), &Value::Null)
     );
-    assert_eq!(unknown_user["message"], format!("A session of {ALICE} was ended"));
+    assert_eq!(unknown_user["message"], format!("Session of {ALICE} terminated"));
 }
 
 /// A new event needs a row in `TYPES`.

@@ -384,7 +384,7 @@ fn invalid_policy_is_rejected() {
     let text = |fields: ExchangePolicyFields| rejection(&fields).to_string();
     assert_eq!(
         text(ExchangePolicyFields { origin: unknown_client, ..policy_for_any_client(PolicyRule::Deny) }),
-        "an unknown client matches nothing"
+        "no such client: nobody"
     );
     assert_eq!(text(policy_for_any_client(PolicyRule::Permit)), "exchange policy 1 is equivalent to this one");
     let rule =
