@@ -173,7 +173,7 @@ fn backup_list_defaults_to_the_scheduled_target() {
     let output = run(node.socket(), "backup list");
     assert!(exit_code(&output) == 1 && stderr_of(&output).contains("/no/such/place"), "{}", stderr_of(&output));
     let node = FakeNode::with_response(200, r#"{"settings":{"backup":null}}"#);
-    for (line, option) in [("backup list", "--from PLACE"), ("backup create", "--to PLACE")] {
+    for (line, option) in [("backup list", "--from TARGET"), ("backup create", "--to TARGET")] {
         let output = run(node.socket(), line);
         assert!(exit_code(&output) == 2 && stderr_of(&output).contains(option), "{line}: {}", stderr_of(&output));
     }

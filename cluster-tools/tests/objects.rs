@@ -136,6 +136,19 @@ fn show_prints_one_entry_of_the_list() {
 }
 
 #[test]
+fn scope_is_updated_and_deleted_by_name() {
+    const SCOPES: (u16, &str) = (200, r#"{"scopes":[{"id":1,"scope":"data"},{"id":2,"scope":"jobs"}]}"#);
+    for (line, method) in [("scope update jobs --default", "PUT"), ("scope delete jobs --yes", "DELETE")] {
+        let node = FakeNode::with_responses(&[SCOPES]);
+        assert_eq!(run(&node, line).0, 0, "{line}");
+        let last = node.requests().pop().unwrap();
+        assert!(last.starts_with(method) && last.contains("/scopes/2"), "{last}");
+        let (code, text) = run(&FakeNode::with_responses(&[EMPTY]), line);
+        assert!(code == 1 && text.contains("there is no custom scope jobs"), "{line}: {text}");
+    }
+}
+
+#[test]
 fn exchange_create_sends_the_same_request_as_permit_and_deny() {
     for rule in ["permit", "deny"] {
         let node = FakeNode::with_responses(&[EMPTY]);

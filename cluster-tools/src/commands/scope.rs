@@ -65,8 +65,8 @@ pub(crate) struct ShowScopeArgs {
 pub(crate) struct UpdateScopeArgs {
     /// Realm ID.
     realm: String,
-    /// Numeric ID of the scope, as shown by `list`.
-    id: u64,
+    /// Scope, by ID or name.
+    scope: String,
     /// Description of what the scope allows, as shown on the consent page.
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
@@ -85,8 +85,8 @@ pub(crate) struct UpdateScopeArgs {
 pub(crate) struct DeleteScopeArgs {
     /// Realm ID.
     realm: String,
-    /// Numeric ID of the scope, as shown by `list`.
-    id: u64,
+    /// Scope, by ID or name.
+    scope: String,
     #[command(flatten)]
     confirmation: ConfirmationArgs,
 }
@@ -128,7 +128,8 @@ pub(crate) async fn run(operator: &OperatorContext, command: ScopeCommand) -> Re
             operator.output.print(find_by("id").or_else(|| find_by("scope")).ok_or_else(missing)?, render_scope)
         }
         ScopeCommand::Update(args) => update(operator, args).await,
-        ScopeCommand::Delete(DeleteScopeArgs { realm, id, confirmation }) => {
+        ScopeCommand::Delete(DeleteScopeArgs { realm, scope, confirmation }) => {
+            let id = resolve_id(operator, &realm, &scope).await?;
             let question = format!("Delete scope {id} of realm {realm}? Clients that have it keep it.");
             let label = format!("scope {id} in realm {realm}");
             let is_target = |scope: &Value| scope.get("id").and_then(Value::as_u64) == Some(id);
@@ -139,10 +140,22 @@ pub(crate) async fn run(operator: &OperatorContext, command: ScopeCommand) -> Re
     }
 }
 
+/// Returns the ID of a scope that is given by ID or by name. A number is always an ID.
+async fn resolve_id(operator: &OperatorContext, realm: &str, scope: &str) -> Result<u64, CliError> {
+    if let Ok(id) = scope.parse() {
+        return Ok(id);
+    }
+    let response = operator.call(ApiCall::new(&LIST, &[realm])).await?;
+    let found = array_field(&response, "scopes").iter().find(|entry| format_cell(entry, "scope") == scope);
+    found
+        .and_then(|entry| entry.get("id")?.as_u64())
+        .ok_or_else(|| not_found_error(&format!("custom scope {scope} in realm {realm}"), "scope list"))
+}
+
 async fn update(operator: &OperatorContext, args: UpdateScopeArgs) -> Result<(), CliError> {
-    let UpdateScopeArgs { realm, id, description, restricted, default, path } = args;
+    let UpdateScopeArgs { realm, scope, description, restricted, default, path } = args;
+    let id = resolve_id(operator, &realm, &scope).await?.to_string();
     let items = operator.call(ApiCall::new(&LIST, &[&realm])).await?;
-    let id = id.to_string();
     let current =
         array_field(&items, "scopes").iter().find(|scope| format_cell(scope, "id") == id).cloned().unwrap_or_default();
     let flag = |name: &str| current.get(name).and_then(Value::as_bool).unwrap_or_default();

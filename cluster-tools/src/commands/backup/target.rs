@@ -80,7 +80,7 @@ impl TargetLocation {
         let settings = operator.call(ApiCall::new(&SHOW, &[])).await.map_err(|failure| match failure {
             CliError::Unreachable { endpoint: location, reason } => CliError::Unreachable {
                 endpoint: location,
-                reason: format!("{reason}. Without a node, pass {option} PLACE"),
+                reason: format!("{reason}. Without a node, pass {option} TARGET"),
             },
             other => other,
         })?;
@@ -88,8 +88,8 @@ impl TargetLocation {
         let text = |name: &str| schedule.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
         let Some(to) = text("to") else {
             return Err(CliError::Usage(format!(
-                "no backups are scheduled, so there is no default target: pass {option} PLACE, or create a \
-                 schedule with woadctl settings set backup.to=PLACE"
+                "no backups are scheduled, so there is no default target: pass {option} TARGET, or create a \
+                 schedule with woadctl settings set backup.to=TARGET"
             )));
         };
         let address = parse_address(to).map_err(|_| CliError::InvalidResponse)?;
