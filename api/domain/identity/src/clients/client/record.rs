@@ -78,7 +78,7 @@ macro_rules! declare {
             /// The [`GrantType`]s that the client may use.
             #[prost(int32, repeated, tag = "10")]
             pub grant_types: Vec<i32>,
-            /// The [`super::UnsupportedResponseType`]s that the client may use.
+            /// The [`super::ResponseType`]s that the client may use.
             #[prost(int32, repeated, tag = "11")]
             pub response_types: Vec<i32>,
             /// The client's [`AuthMethod`].

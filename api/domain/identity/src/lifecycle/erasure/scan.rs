@@ -37,7 +37,7 @@ enum ScanPosition {
     End,
 }
 
-/// One step of an erasure, to be applied by [`apply`](super::take()).
+/// One step of an erasure, to be applied by [`apply_step`](super::apply_step).
 #[derive(Clone, Debug)]
 pub enum ErasureStep {
     /// Removes the records that belong to the user.
