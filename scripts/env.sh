@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# Sourced by scripts/run.sh: where builds and caches are, so that every checkout on a machine shares one build of RocksDB.
+# Sourced by scripts/run.sh: sets the locations of builds and caches, so that every checkout on a machine shares one build of RocksDB.
 #
 #   WOAD_CACHE        ${XDG_CACHE_HOME:-$HOME/.cache}/woad unless set
 #   CARGO_TARGET_DIR  $WOAD_CACHE/target unless set
 #   WOAD_RELEASE      1 for release builds, whose RocksDB is fully optimised; that of other builds compiles in half the time
-#   WOAD_ROCKSDB      folder of the RocksDB that scripts/rocksdb.sh compiles, named by its version and all that it is made with
-#   ROCKSDB_LIB_DIR   the same once the library is there, unless set
+#   WOAD_ROCKSDB      directory of the RocksDB that scripts/rocksdb.sh compiles, named after its version and compiler settings
+#   ROCKSDB_LIB_DIR   that directory once the library exists, unless set
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 : "${HOME:=$(getent passwd "$(id -u)" | cut -d: -f6)}"
@@ -18,7 +18,7 @@ case $CARGO_TARGET_DIR in
 esac
 mkdir -p "$WOAD_CACHE" "$CARGO_TARGET_DIR"
 
-# Shells that are not login shells may lack rustup's folder.
+# Shells that are not login shells may lack rustup's directory.
 if ! command -v cargo >/dev/null 2>&1; then
     PATH="$PATH:${CARGO_HOME:-$HOME/.cargo}/bin"
 fi
@@ -32,15 +32,16 @@ WOAD_ROCKSDB=$WOAD_CACHE/rocksdb/$(locked_version librocksdb-sys)-$recipe$WOAD_R
 export WOAD_ROCKSDB WOAD_ROCKSDB_OPTIMISATION
 if [[ -z ${ROCKSDB_LIB_DIR:-} && -e $WOAD_ROCKSDB/librocksdb.a ]]; then
     export ROCKSDB_LIB_DIR=$WOAD_ROCKSDB ROCKSDB_STATIC=1
-    # The linker looks here first, and so links the C++ library in: programs start on systems whose own is older.
+    # The linker looks here first, and so links libstdc++ statically: the programs then run on older systems.
     [[ -e $WOAD_ROCKSDB/libstdc++.a ]] || "$root/scripts/libstdcxx.sh" "$WOAD_ROCKSDB"
-    # In place of .cargo/config.toml's, which lies in the checkout: build scripts run again where this variable differs.
+    # Overrides .cargo/config.toml, whose value is a path in the checkout: build scripts rerun when this variable changes.
     export CXX="${CXX:-c++}"
 fi
 
-# Two checkouts give their crates the same names in a shared target directory, and cargo tells them apart by file times alone:
-# going back to the older checkout it would take the newer one's code for fresh. So whoever builds after another forgets what
-# was built of our own crates, and only of these. What the compiler kept of them, some gigabytes, fits no other folder either.
+# In a shared target directory, two checkouts give their crates the same names, and cargo tells them apart only by file times.
+# Back in the older checkout, it would treat the newer one's code as fresh. So a change of checkout discards the fingerprints of
+# our own crates, and the incremental caches, which take gigabytes and are useless to another checkout. Do not run two
+# checkouts at the same time with one target directory.
 if [[ $(cat "$CARGO_TARGET_DIR/.checkout" 2>/dev/null) != "$root" ]]; then
     rm -rf "$CARGO_TARGET_DIR"/*/.fingerprint/{woad,woad-*,woadctl-*,raft-store-*} "$CARGO_TARGET_DIR"/*/incremental
     printf '%s\n' "$root" >"$CARGO_TARGET_DIR/.checkout"

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The bench's figures for people.
 
-    performance.py tables            writes them anew into the pages, from the JSON files in docs/
+    performance.py tables            writes them into the pages, from the JSON files in docs/
     performance.py compare A B       the ratios to peers in two files, and how far they lie apart; exit status 1 when
                                      one that both have differs by more than 15 %
 

@@ -48,11 +48,12 @@ impl BundleContents {
 }
 
 const README_INTRO: &str = "\
-What a Woad cluster tells of itself, for whoever looks for a fault. Made by `woadctl support-bundle`.
+Diagnostic data from a Woad cluster, collected by `woadctl support-bundle`.
 
-Left out: passwords, tokens, keys, and people. What could name a person (user names, e-mail addresses, certificates' names,
-addresses of machines that are no nodes) is written as masked-1, masked-2 and so on: the same everywhere in this bundle, and
-without meaning outside it. Names of realms, nodes, folders and of your own hosts are in it: look through it before you send it.
+The bundle contains no passwords, tokens, keys or user records. Values that could identify a user (user names, email
+addresses, certificate names, IP addresses other than the nodes') are replaced by masked-1, masked-2 and so on. These
+placeholders are consistent within the bundle and meaningless outside it. The names of realms, nodes, directories and
+your own hosts are included, so review the bundle before you send it.
 ";
 
 /// Renders the README, which lists the included and the missing files.
