@@ -313,21 +313,33 @@ async fn an_expired_record_is_absent_and_then_swept() {
 /// Longer than the timeout of a read.
 const SLOW_SYNC: Duration = Duration::from_secs(3);
 
+/// Waits until a node answers a linearizable read, which shows that it has applied every committed entry.
+async fn wait_until_readable(store: &raft_store_core::Store) {
+    let read = async {
+        while get(store, Freshness::Linearizable, 1).await.is_err() {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    let waited = tokio::time::timeout(Duration::from_secs(60), read).await;
+    assert!(waited.is_ok(), "the node never answered a linearizable read");
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn linearizable_read_does_not_wait_for_the_flush_of_a_write() {
     let mut members = start_cluster(|_| {}).await;
     let leader = wait_for_leader(&members).await;
+    // With two slow disks no election can finish, because saving a vote takes longer than the election timeout. The
+    // leader must therefore keep its quorum: a follower restarts only when it is up to date and the other one answers.
+    for member in &members {
+        wait_until_readable(&member.store()).await;
+    }
     for follower in [(leader + 1) % 3, (leader + 2) % 3] {
         members[follower].stop().await;
         members[follower].options.debug_fsync_delay = Some(SLOW_SYNC);
         members[follower].start().await;
+        wait_until_readable(&members[follower].store()).await;
     }
     let follower = members[(leader + 1) % 3].store();
-    wait_until("the followers are back", || {
-        members.iter().all(|member| member.node().control().status().leader.is_some())
-    })
-    .await;
-    while get(&follower, Freshness::Linearizable, 1).await.is_err() {}
 
     let store = members[leader].store();
     let write = tokio::spawn(async move {
