@@ -3,7 +3,7 @@
 #
 #   WOAD_CACHE        ${XDG_CACHE_HOME:-$HOME/.cache}/woad unless set
 #   CARGO_TARGET_DIR  $WOAD_CACHE/target unless set
-#   WOAD_RELEASE      1 for release builds, whose RocksDB is fully optimised; that of other builds compiles in half the time
+#   WOAD_RELEASE      1 for release builds, whose RocksDB is fully optimised; that of other builds compiles faster
 #   WOAD_ROCKSDB      directory of the RocksDB that scripts/rocksdb.sh compiles, named after its version and compiler settings
 #   ROCKSDB_LIB_DIR   that directory once the library exists, unless set
 
