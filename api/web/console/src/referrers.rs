@@ -55,7 +55,7 @@ impl DeletionNotice {
         let sentence = |key, all: Vec<Reference>| {
             (!all.is_empty()).then(|| lang.with(key, "list", format_referrers(lang, &all).as_str()))
         };
-        Ok(Self { error: sentence("referrers-refuse", blocking), cascade: sentence("referrers-cascade", removed) })
+        Ok(Self { error: sentence("referrers-reject", blocking), cascade: sentence("referrers-cascade", removed) })
     }
 }
 

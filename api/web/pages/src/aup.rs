@@ -73,7 +73,7 @@ impl SignAupForm {
             action,
             csrf: String::new(),
             continuation: None,
-            signer: message_with_text(lang, "rules-signer", "user", &user.user_name),
+            signer: message_with_text(lang, "aup-signer", "user", &user.user_name),
             text: signature_status(lang, aup, user, now).text,
             version: aup.terms.since_ms,
         }
@@ -92,14 +92,14 @@ pub(crate) fn signature_status(lang: Lang, aup: &AcceptableUsePolicy, user: &Use
     let day = |ms| time_format::format_date(lang, ms).text;
     let signed_ms = aup::signed_ms(user).filter(|at| aup.terms.is_current_version(*at));
     let (message, is_due) = match (aup.terms.blocked_from_ms(user), signed_ms) {
-        (Some(deadline), _) if deadline <= now.0 => (lang.text("rules-due-now"), true),
+        (Some(deadline), _) if deadline <= now.0 => (lang.text("aup-due-now"), true),
         (Some(deadline), None) => {
-            (lang.with("rules-due-by", "day", time_format::format_date_time(lang, deadline).text), true)
+            (lang.with("aup-due-by", "day", time_format::format_date_time(lang, deadline).text), true)
         }
-        (Some(deadline), Some(_)) => (lang.with("rules-signed-until", "day", day(deadline)), false),
-        (None, Some(signed)) => (lang.with("rules-signed", "day", day(signed)), false),
+        (Some(deadline), Some(_)) => (lang.with("aup-signed-until", "day", day(deadline)), false),
+        (None, Some(signed)) => (lang.with("aup-signed", "day", day(signed)), false),
         // A service account, which does not sign.
-        (None, None) => (lang.text("rules-not-needed"), false),
+        (None, None) => (lang.text("aup-not-needed"), false),
     };
     SignatureStatus { text: message, is_due }
 }
@@ -110,9 +110,9 @@ impl AupView {
         let url = Some(aup.row.url.as_str()).filter(|url| !url.is_empty());
         Self {
             description: aup.row.description.clone(),
-            since: lang.with("rules-since", "day", time_format::format_date(lang, aup.terms.since_ms).text),
+            since: lang.with("aup-since", "day", time_format::format_date(lang, aup.terms.since_ms).text),
             paragraphs: aup.row.text.split("\n\n").map(paragraph).filter(|lines| !lines.is_empty()).collect(),
-            link: url.map(|url| message_with_link(lang, "rules-there", "address", url, url)),
+            link: url.map(|url| message_with_link(lang, "aup-there", "address", url, url)),
         }
     }
 }
@@ -259,7 +259,7 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         // The user is no longer signed in: the page shows how to sign in.
         None => Ok(page::see_other(&page_url(context.next.as_ref().map(ReturnTarget::continuation)))),
         Some(Err(SignAupError::VersionChanged)) => {
-            let error = Some(visit.lang.text("rules-changed"));
+            let error = Some(visit.lang.text("aup-changed"));
             let context = AupPageContext {
                 rules: visit.view(Freshness::Linearizable, |view| load_current(view, &visit)).await?,
                 ..context

@@ -31,7 +31,7 @@ async fn render(
             LinkKind::FirstAdministrator => "link-title-administrator",
             LinkKind::SetPassword | LinkKind::NewAccount | LinkKind::ForgottenPassword => "link-title-password",
         },
-        text: message_with_two_texts(visit.lang, "link-words", ("user", user_name), ("organisation", &organisation)),
+        text: message_with_two_texts(visit.lang, "link-text", ("user", user_name), ("organisation", &organisation)),
         user_name,
         redirects_to_client: false,
         sign_in: None,

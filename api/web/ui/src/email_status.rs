@@ -15,10 +15,10 @@ pub fn is_undelivered(email: &OutboxMessage) -> bool {
 #[must_use]
 pub fn describe_problem(lang: Lang, email: &OutboxMessage) -> Option<String> {
     let key = match email.state() {
-        Ok(MessageState::Failed) => "mail-failed",
-        Ok(MessageState::Waiting) if !email.answer.is_empty() => "mail-late",
-        Ok(MessageState::InDoubt) => "mail-in-doubt",
-        Ok(MessageState::Dropped) => return Some(lang.text("mail-dropped")),
+        Ok(MessageState::Failed) => "email-failed",
+        Ok(MessageState::Waiting) if !email.answer.is_empty() => "email-late",
+        Ok(MessageState::InDoubt) => "email-in-doubt",
+        Ok(MessageState::Dropped) => return Some(lang.text("email-dropped")),
         Ok(MessageState::Waiting | MessageState::InFlight | MessageState::Sent | MessageState::Replaced) | Err(_) => {
             return None;
         }

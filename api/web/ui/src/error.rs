@@ -83,7 +83,7 @@ fn build_next_link(lang: Lang, page: &ErrorPage) -> Option<(String, String)> {
 fn error_message(lang: Lang, page: &ErrorPage) -> String {
     match (page.kind, page.retry_after) {
         (PageErrorKind::Throttled, Some(seconds)) => {
-            lang.with("error-throttled-wait", "span", format_duration(lang, seconds))
+            lang.with("error-throttled-wait", "duration", format_duration(lang, seconds))
         }
         (error, _) => lang.text(&format!("error-{}", error.name())),
     }

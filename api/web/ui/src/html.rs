@@ -51,9 +51,9 @@ pub fn external_link(href: &str, label: &str) -> Safe<String> {
 /// that form input is not lost.
 #[must_use]
 pub fn aup_acceptance(lang: Lang) -> Safe<String> {
-    let label = escape_text(&lang.text("register-rules-link"));
+    let label = escape_text(&lang.text("register-aup-link"));
     let link = format!("<a href=\"/rules\" target=\"_blank\" rel=\"noopener\">{label}</a>");
-    message_with_html(lang, "register-rules", &[("rules", link)])
+    message_with_html(lang, "register-aup", &[("rules", link)])
 }
 
 /// Renders a message whose argument is a link rendered by [`external_link`].
@@ -101,7 +101,7 @@ mod tests {
     fn a_name_in_a_message_is_escaped_and_isolated() {
         let rendered = message_with_text(Lang::En, "login-for", "client", "<b>\u{202e}x");
         assert_eq!(rendered.0, "to continue to <bdi dir=\"auto\">&#60;b&#62;\u{202e}x</bdi>");
-        let both = message_with_two_texts(Lang::En, "link-words", ("user", "\u{e001}<"), ("organisation", "b"));
+        let both = message_with_two_texts(Lang::En, "link-text", ("user", "\u{e001}<"), ("organisation", "b"));
         let start = "The account <bdi dir=\"auto\">\u{e001}&#60;</bdi> at <bdi dir=\"auto\">b</bdi> gets";
         assert!(both.0.starts_with(start), "{}", both.0);
     }

@@ -112,8 +112,8 @@ fn numbers_select_the_right_plural_form() {
     assert_eq!(Lang::En.with("account-session-count", "count", 1), "You are signed in at one place.");
     assert_eq!(Lang::De.with("account-session-count", "count", 3), "Sie sind an 3 Stellen angemeldet.");
     // In French, zero takes the singular form.
-    assert_eq!(Lang::Fr.with("span-days", "count", 0), "0 jour");
-    assert_eq!(Lang::It.with("span-days", "count", 0), "0 giorni");
+    assert_eq!(Lang::Fr.with("duration-days", "count", 0), "0 jour");
+    assert_eq!(Lang::It.with("duration-days", "count", 0), "0 giorni");
     let thousands = Lang::ALL.map(|lang| lang.format_number(12_345));
     assert_eq!(thousands, ["12,345", "12.345", "12\u{202f}345", "12.345"]);
 }

@@ -20,13 +20,13 @@ pub struct FormattedTime {
 /// Formats a cluster time in ms as a date.
 #[must_use]
 pub fn format_date(lang: Lang, ms: u64) -> FormattedTime {
-    format_timestamp(lang, "moment-day", ms)
+    format_timestamp(lang, "time-day", ms)
 }
 
 /// Formats a cluster time in ms as a date and time, to the minute.
 #[must_use]
 pub fn format_date_time(lang: Lang, ms: u64) -> FormattedTime {
-    format_timestamp(lang, "moment-minute", ms)
+    format_timestamp(lang, "time-minute", ms)
 }
 
 fn format_timestamp(lang: Lang, key: &str, ms: u64) -> FormattedTime {
@@ -35,7 +35,7 @@ fn format_timestamp(lang: Lang, key: &str, ms: u64) -> FormattedTime {
     let timestamp = timestamp.replace_millisecond(0).unwrap_or(timestamp);
     let mut args = FluentArgs::new();
     args.set("year", timestamp.year().to_string());
-    args.set("month", lang.with("moment-month", "month", u8::from(timestamp.month())));
+    args.set("month", lang.with("time-month", "month", u8::from(timestamp.month())));
     args.set("day", timestamp.day());
     args.set("time", format!("{:02}:{:02}", timestamp.hour(), timestamp.minute()));
     FormattedTime { datetime: timestamp.format(&Rfc3339).unwrap_or_default(), text: lang.format(key, &args) }
@@ -48,10 +48,10 @@ pub fn format_duration(lang: Lang, seconds: u64) -> String {
     const HOUR: u64 = 60 * MINUTE;
     const DAY: u64 = 24 * HOUR;
     let (key, unit) = match seconds {
-        0..=90 => ("span-seconds", 1),
-        91..=5400 => ("span-minutes", MINUTE),
-        5401..=129_600 => ("span-hours", HOUR),
-        _ => ("span-days", DAY),
+        0..=90 => ("duration-seconds", 1),
+        91..=5400 => ("duration-minutes", MINUTE),
+        5401..=129_600 => ("duration-hours", HOUR),
+        _ => ("duration-days", DAY),
     };
     lang.with(key, "count", seconds.div_ceil(unit))
 }
@@ -59,7 +59,7 @@ pub fn format_duration(lang: Lang, seconds: u64) -> String {
 /// Returns the message shown after too many attempts.
 #[must_use]
 pub fn try_later_message(lang: Lang, retry_after: std::time::Duration) -> String {
-    lang.with("shell-try-later", "span", format_duration(lang, page::retry_after_seconds(retry_after)))
+    lang.with("shell-try-later", "duration", format_duration(lang, page::retry_after_seconds(retry_after)))
 }
 
 #[cfg(test)]

@@ -48,7 +48,7 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
             let [kind, id, grantee] = ["holder", "id", "name"].map(|column| cell_text(&holders, row, column));
             let field = if kind == "user" { "user" } else { "group" };
             TableCell::buttons(vec![
-                ActionButton::new(lang.text("app-roles-withdraw"), "withdraw", name)
+                ActionButton::new(lang.text("app-roles-revoke"), "withdraw", name)
                     .with_target(&grantee, &[(field, &id)]),
             ])
         };
@@ -57,7 +57,7 @@ async fn render(visitor: &AuthenticatedRequest, name: &str, errors: FormErrors) 
     parts.push(PanelPart::Links(vec![(urls::build("/reports/access", &[("role", name)]), lang.text("app-roles-who"))]));
     if can_manage {
         let grantee = vec![
-            optional_input(lang, "user", ["panel-user", "app-roles-whom-hint"], ""),
+            optional_input(lang, "user", ["panel-user", "app-roles-subject-hint"], ""),
             optional_input(lang, "group", ["panel-group", ""], ""),
             optional_input(lang, "starts", ["app-roles-first-day", "panel-day-hint"], ""),
             optional_input(lang, "ends", ["panel-last-day", ""], ""),
@@ -142,8 +142,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             if let Some(rejection) = notice.error {
                 return visitor.redirect_with_outcome(&href(name), FlashMessage::failure(rejection)).await;
             }
-            let effects: Vec<String> =
-                [lang.text("app-roles-delete-words")].into_iter().chain(notice.cascade).collect();
+            let effects: Vec<String> = [lang.text("app-roles-delete-text")].into_iter().chain(notice.cascade).collect();
             let message = [lang.with("panel-delete-title", "name", name), lang.text("panel-delete")];
             return panel::confirm(&visitor, (MenuSection::Access, PATH, href(name)), message, &effects, name).await;
         }

@@ -24,13 +24,13 @@ use super::list::{self, AccessTab, ListConfig, ListRow};
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::ExchangePolicies,
-    title: "rules-of-access-exchange-title",
-    intro: "rules-of-access-exchange-intro",
-    count: "rules-of-access-count",
-    search: "rules-of-access-exchange-search",
-    none: "rules-of-access-exchange-none",
-    add: ("/access/exchange/new", "rules-of-access-add"),
-    file_name: "rules-of-access-file",
+    title: "policy-exchange-title",
+    intro: "policy-exchange-intro",
+    count: "policy-count",
+    search: "policy-exchange-search",
+    none: "policy-exchange-none",
+    add: ("/access/exchange/new", "policy-add"),
+    file_name: "policy-file",
     heads: &["rule", "from", "to", "says", "scopes", "note"],
 };
 
@@ -53,26 +53,18 @@ pub(super) fn describe(
     fields: &ExchangePolicyFields,
 ) -> Result<String, AbortError> {
     let (key, to) = match (&fields.destination, fields.rule) {
-        (ClientSelector::Any, PolicyRule::Permit) => ("rules-of-access-exchange-all-may", String::new()),
-        (ClientSelector::Any, PolicyRule::Deny) => ("rules-of-access-exchange-all-not", String::new()),
-        (ClientSelector::ById(id), PolicyRule::Permit) => {
-            ("rules-of-access-exchange-one-may", client_name_html(reader, id)?)
-        }
-        (ClientSelector::ById(id), PolicyRule::Deny) => {
-            ("rules-of-access-exchange-one-not", client_name_html(reader, id)?)
-        }
-        (ClientSelector::ByScope(scope), PolicyRule::Permit) => {
-            ("rules-of-access-exchange-with-may", code_html(scope.as_str()))
-        }
-        (ClientSelector::ByScope(scope), PolicyRule::Deny) => {
-            ("rules-of-access-exchange-with-not", code_html(scope.as_str()))
-        }
+        (ClientSelector::Any, PolicyRule::Permit) => ("policy-exchange-all-may", String::new()),
+        (ClientSelector::Any, PolicyRule::Deny) => ("policy-exchange-all-not", String::new()),
+        (ClientSelector::ById(id), PolicyRule::Permit) => ("policy-exchange-one-may", client_name_html(reader, id)?),
+        (ClientSelector::ById(id), PolicyRule::Deny) => ("policy-exchange-one-not", client_name_html(reader, id)?),
+        (ClientSelector::ByScope(scope), PolicyRule::Permit) => ("policy-exchange-with-may", code_html(scope.as_str())),
+        (ClientSelector::ByScope(scope), PolicyRule::Deny) => ("policy-exchange-with-not", code_html(scope.as_str())),
     };
     let from = match &fields.origin {
-        ClientSelector::Any => escape_text(&lang.text("rules-of-access-exchange-any")),
+        ClientSelector::Any => escape_text(&lang.text("policy-exchange-any")),
         ClientSelector::ById(id) => client_name_html(reader, id)?,
         ClientSelector::ByScope(scope) => {
-            message_with_html(lang, "rules-of-access-exchange-with", &[("scope", code_html(scope.as_str()))]).0
+            message_with_html(lang, "policy-exchange-with", &[("scope", code_html(scope.as_str()))]).0
         }
     };
     Ok(message_with_html(lang, key, &[("from", from), ("to", to)]).0)
@@ -85,14 +77,14 @@ pub(super) fn describe_scopes(lang: Lang, fields: &ExchangePolicyFields) -> Vec<
         let scope_list = format_scopes(lang, rule, rules.iter().map(|item| (item.matching, item.scope.as_str())));
         (!rules.is_empty()).then(|| message_with_html(lang, key, &[("what", scope_list)]).0)
     };
-    let only = describe_rule(PolicyRule::Permit, "rules-of-access-exchange-only");
+    let only = describe_rule(PolicyRule::Permit, "policy-exchange-only");
     // A scope needs at least one rule that permits it.
-    let nothing = || vec![escape_text(&lang.text("rules-of-access-exchange-nothing"))];
+    let nothing = || vec![escape_text(&lang.text("policy-exchange-nothing"))];
     match (fields.scopes.is_empty(), only) {
         (true, _) => Vec::new(),
         (false, None) => nothing(),
         (false, Some(only)) => {
-            std::iter::once(only).chain(describe_rule(PolicyRule::Deny, "rules-of-access-exchange-but")).collect()
+            std::iter::once(only).chain(describe_rule(PolicyRule::Deny, "policy-exchange-but")).collect()
         }
     }
 }

@@ -35,7 +35,7 @@ use super::scope_policy_form::{
 use crate::path::IdPath;
 
 const NEW_PATH: &str = "/access/exchange/new";
-const LIST_LINK: (&str, &str) = ("/access/exchange", "rules-of-access-back");
+const LIST_LINK: (&str, &str) = ("/access/exchange", "policy-back");
 const TO: &str = "to";
 const FROM: &str = "from";
 /// The fields that select clients by an allowed scope. Only policies created outside the console use them, and the undo
@@ -121,17 +121,13 @@ async fn parse_form(
     }
     let to_error = |field: &'static str, selector: Result<ClientSelector, Vec<InputChoice>>| {
         let Err(choices) = selector else { return PolicyFormError::default() };
-        let message = lookup::unresolved_message(
-            lang,
-            lookup::submitted_name(form, field),
-            &choices,
-            "rules-of-access-no-application",
-        );
+        let message =
+            lookup::unresolved_message(lang, lookup::submitted_name(form, field), &choices, "policy-no-application");
         PolicyFormError { errors: FormErrors::single(field, message), choices }
     };
     let (mut to, from) = (to_error(TO, to), to_error(FROM, from));
     if rule.is_none() {
-        to.errors.push(RULE, lang.text("rules-of-access-choose"));
+        to.errors.push(RULE, lang.text("policy-choose"));
     }
     Ok(Err([to, from]))
 }
@@ -142,19 +138,17 @@ fn to_form_errors(lang: Lang, fields: &ExchangePolicyFields, error: &CreateExcha
             let field = if fields.destination == ClientSelector::ById(id.clone()) { TO } else { FROM };
             return FormErrors::single(
                 field,
-                lookup::unresolved_message(lang, id.as_str(), &[], "rules-of-access-no-application"),
+                lookup::unresolved_message(lang, id.as_str(), &[], "policy-no-application"),
             );
         }
-        CreateExchangePolicyError::Duplicate(_) => (TO, "rules-of-access-same"),
-        CreateExchangePolicyError::TooMany => (TO, "rules-of-access-too-many"),
-        CreateExchangePolicyError::Invalid(InvalidExchangePolicyError::Description(_)) => {
-            (NOTE, "rules-of-access-bad-note")
-        }
+        CreateExchangePolicyError::Duplicate(_) => (TO, "policy-same"),
+        CreateExchangePolicyError::TooMany => (TO, "policy-too-many"),
+        CreateExchangePolicyError::Invalid(InvalidExchangePolicyError::Description(_)) => (NOTE, "policy-bad-note"),
         CreateExchangePolicyError::Invalid(InvalidExchangePolicyError::TooManyRules) => {
-            (SCOPES, "rules-of-access-too-many-scopes")
+            (SCOPES, "policy-too-many-scopes")
         }
         CreateExchangePolicyError::Invalid(InvalidExchangePolicyError::ScopeRulesInDenyPolicy) => {
-            (SCOPES, "rules-of-access-exchange-denied")
+            (SCOPES, "policy-exchange-denied")
         }
         CreateExchangePolicyError::Invalid(InvalidExchangePolicyError::Scope { index: place, error: failure }) => {
             let scope = fields.scopes.get(*place).map_or("", |rule| rule.scope.as_str());
@@ -170,8 +164,8 @@ fn build_inputs(lang: Lang, form: &Form, [to, from]: ClientCandidates) -> Vec<Fo
         let input = FormInput { hint, required: false, ..FormInput::single_line(id, lang.text(label), "off") };
         with_candidates(lang, lookup::with_submitted_name(input, form), choices)
     };
-    let to = line(TO, "rules-of-access-exchange-to", "rules-of-access-exchange-to-hint", to);
-    let from = line(FROM, "rules-of-access-exchange-from", "rules-of-access-exchange-from-hint", from);
+    let to = line(TO, "policy-exchange-to", "policy-exchange-to-hint", to);
+    let from = line(FROM, "policy-exchange-from", "policy-exchange-from-hint", from);
     let [scopes, matching] = scope_inputs(lang, MatchingPolicy::Equal, &[]);
     let others = [scopes, matching, note_input(lang, "")].map(|input| input.with_submitted(form));
     let rule = rule_input(lang, PolicyRule::Permit).with_submitted(form);
@@ -187,12 +181,12 @@ async fn render_new(
     let detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
         Ok(Some(DetailView {
-            title: lang.text("rules-of-access-exchange-new-title"),
-            heading: escape_text(&lang.text("rules-of-access-exchange-new-title")),
+            title: lang.text("policy-exchange-new-title"),
+            heading: escape_text(&lang.text("policy-exchange-new-title")),
             back: LIST_LINK,
             action: NEW_PATH.to_owned(),
             inputs: build_inputs(lang, &form, choices.clone()),
-            submit: "rules-of-access-save",
+            submit: "policy-save",
             ..DetailView::default()
         }))
     };
@@ -219,7 +213,7 @@ fn path_id(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<ExchangePoli
 }
 
 async fn redirect_not_found(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
-    visitor.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(visitor.lang().text("rules-of-access-gone"))).await
+    visitor.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(visitor.lang().text("policy-gone"))).await
 }
 
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -251,7 +245,7 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     let Some((sentence, revision, _)) = load_policy(&visitor, id).await? else {
         return redirect_not_found(&visitor).await;
     };
-    let outcome = FlashMessage::success(lang.with("rules-of-access-done", "rule", strip_html(&sentence)));
+    let outcome = FlashMessage::success(lang.with("policy-done", "rule", strip_html(&sentence)));
     visitor
         .redirect_with_outcome(
             LIST_LINK.0,
@@ -274,7 +268,7 @@ pub(super) async fn show(
             notes: describe_scopes(lang, fields).into_iter().chain([user_text_html(&fields.description)]).collect(),
             back: LIST_LINK,
             action: href(id),
-            delete: can_edit.then_some("rules-of-access-delete"),
+            delete: can_edit.then_some("policy-delete"),
             ..DetailView::default()
         }))
     };
@@ -293,13 +287,13 @@ pub(super) async fn delete(
     };
     if visitor.is_redisplay() || !visitor.has_confirmed(&confirmation) {
         let effect = match fields.rule {
-            PolicyRule::Permit => "rules-of-access-exchange-delete-may",
-            PolicyRule::Deny => "rules-of-access-exchange-delete-not",
+            PolicyRule::Permit => "policy-exchange-delete-may",
+            PolicyRule::Deny => "policy-exchange-delete-not",
         };
         let prompt = ConfirmationPrompt {
-            title: lang.text("rules-of-access-delete-title"),
+            title: lang.text("policy-delete-title"),
             text: vec![Safe(sentence), Safe(escape_text(&lang.text(effect)))],
-            submit: lang.text("rules-of-access-delete"),
+            submit: lang.text("policy-delete"),
             action: href(id),
             sure: confirmation,
             back: href(id),
@@ -311,6 +305,6 @@ pub(super) async fn delete(
     if deleted.is_err() {
         return redirect_not_found(&visitor).await;
     }
-    let outcome = FlashMessage::success(lang.with("rules-of-access-done-deleted", "rule", strip_html(&sentence)));
+    let outcome = FlashMessage::success(lang.with("policy-done-deleted", "rule", strip_html(&sentence)));
     visitor.redirect_with_outcome(LIST_LINK.0, with_undo_fields(outcome, NEW_PATH, &to_form_fields(&fields))).await
 }

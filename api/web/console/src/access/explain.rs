@@ -83,21 +83,21 @@ fn denial_message(lang: Lang, error: &IssueTokenError, for_user: bool) -> Option
     let key = match error {
         // Only a real request can lack its proof of possession.
         IssueTokenError::Scope(_) | IssueTokenError::MissingBinding(_) => return None,
-        IssueTokenError::ClientSuspended => "rules-of-access-why-suspended-application",
-        IssueTokenError::GrantTypeNotAllowed(_) if for_user => "rules-of-access-why-no-people",
-        IssueTokenError::GrantTypeNotAllowed(_) | IssueTokenError::PublicClient => "rules-of-access-why-not-itself",
-        IssueTokenError::OwnerInactive => "rules-of-access-why-owner",
-        IssueTokenError::UserNotFound => "rules-of-access-no-person",
-        IssueTokenError::SecondFactorRequired => "rules-of-access-why-factor",
-        IssueTokenError::TooLarge => "rules-of-access-why-too-large",
+        IssueTokenError::ClientSuspended => "policy-explain-suspended-application",
+        IssueTokenError::GrantTypeNotAllowed(_) if for_user => "policy-explain-no-users",
+        IssueTokenError::GrantTypeNotAllowed(_) | IssueTokenError::PublicClient => "policy-explain-not-itself",
+        IssueTokenError::OwnerInactive => "policy-explain-owner",
+        IssueTokenError::UserNotFound => "policy-no-user",
+        IssueTokenError::SecondFactorRequired => "policy-explain-factor",
+        IssueTokenError::TooLarge => "policy-explain-too-large",
         IssueTokenError::UserBlocked(stopped) => match stopped.blocker {
-            AccessBlocker::Suspended => "rules-of-access-why-suspended",
-            AccessBlocker::Unconfirmed => "idm-unconfirmed",
-            AccessBlocker::Expired => "rules-of-access-why-ended",
-            AccessBlocker::FactorNotVerified | AccessBlocker::FactorMissing => "rules-of-access-why-factor",
-            AccessBlocker::TemporaryPassword => "rules-of-access-why-password",
-            AccessBlocker::AupUnsigned => "rules-of-access-why-unsigned",
-            AccessBlocker::ProfileIncomplete => "rules-of-access-why-profile",
+            AccessBlocker::Suspended => "policy-explain-suspended",
+            AccessBlocker::Unconfirmed => "source-unconfirmed",
+            AccessBlocker::Expired => "policy-explain-ended",
+            AccessBlocker::FactorNotVerified | AccessBlocker::FactorMissing => "policy-explain-factor",
+            AccessBlocker::TemporaryPassword => "policy-explain-password",
+            AccessBlocker::AupUnsigned => "policy-explain-unsigned",
+            AccessBlocker::ProfileIncomplete => "policy-explain-profile",
         },
     };
     Some(lang.text(key))
@@ -122,17 +122,17 @@ fn describe_verdict(
 ) -> Result<Safe<String>, AbortError> {
     let scope = ("scope", code_html(explained.scope.as_str()));
     let (key, by) = match &explained.verdict {
-        ScopeVerdict::Granted(ScopeGrantReason::Policy(by)) => ("rules-of-access-why-yes-rule", Some(by)),
-        ScopeVerdict::Dropped(ScopeDropReason::Policy(by)) => ("rules-of-access-why-no-rule", Some(by)),
-        ScopeVerdict::Granted(ScopeGrantReason::OpenId) => ("rules-of-access-why-openid", None),
-        ScopeVerdict::Granted(ScopeGrantReason::HeldByClient) => ("rules-of-access-why-itself", None),
-        ScopeVerdict::Dropped(ScopeDropReason::NoPolicy) => ("rules-of-access-why-unruled", None),
-        ScopeVerdict::Dropped(ScopeDropReason::OwnerInactive) => ("rules-of-access-why-owners-scope", None),
-        ScopeVerdict::Dropped(ScopeDropReason::MissingRole) => ("rules-of-access-why-role", None),
+        ScopeVerdict::Granted(ScopeGrantReason::Policy(by)) => ("policy-explain-yes-rule", Some(by)),
+        ScopeVerdict::Dropped(ScopeDropReason::Policy(by)) => ("policy-explain-no-rule", Some(by)),
+        ScopeVerdict::Granted(ScopeGrantReason::OpenId) => ("policy-explain-openid", None),
+        ScopeVerdict::Granted(ScopeGrantReason::HeldByClient) => ("policy-explain-itself", None),
+        ScopeVerdict::Dropped(ScopeDropReason::NoPolicy) => ("policy-explain-unruled", None),
+        ScopeVerdict::Dropped(ScopeDropReason::OwnerInactive) => ("policy-explain-owners-scope", None),
+        ScopeVerdict::Dropped(ScopeDropReason::MissingRole) => ("policy-explain-role", None),
         ScopeVerdict::Dropped(ScopeDropReason::NoLongerHeldByClient)
-        | ScopeVerdict::Rejected(ScopeRequestError::NotAllowed(_)) => ("rules-of-access-why-not-held", None),
-        ScopeVerdict::Rejected(ScopeRequestError::NotMember(_)) => ("rules-of-access-why-not-member", None),
-        ScopeVerdict::Rejected(ScopeRequestError::Malformed(_)) => ("rules-of-access-why-malformed", None),
+        | ScopeVerdict::Rejected(ScopeRequestError::NotAllowed(_)) => ("policy-explain-not-held", None),
+        ScopeVerdict::Rejected(ScopeRequestError::NotMember(_)) => ("policy-explain-not-member", None),
+        ScopeVerdict::Rejected(ScopeRequestError::Malformed(_)) => ("policy-explain-malformed", None),
     };
     let other = match by {
         Some(by) => ("rule", policy_link(lang, reader, by.policy)?),
@@ -159,10 +159,10 @@ fn build_decision(
         |user_id| policy_text::user_label(&user_id.row),
     );
     let key = match &outcome {
-        Err(_) => "rules-of-access-why-no-token",
-        Ok(granted) if granted.is_empty() => "rules-of-access-why-nothing",
-        Ok(granted) if granted.len() < scopes.len() => "rules-of-access-why-some",
-        Ok(_) => "rules-of-access-why-all",
+        Err(_) => "policy-explain-no-token",
+        Ok(granted) if granted.is_empty() => "policy-explain-nothing",
+        Ok(granted) if granted.len() < scopes.len() => "policy-explain-some",
+        Ok(_) => "policy-explain-all",
     };
     Ok(Some(DecisionView {
         heading: message_with_html(lang, key, &[("name", isolate(&name))]),
@@ -200,7 +200,7 @@ async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, Page
         None => None,
         Some(NameMatch::Unique(user)) => Some(user),
         Some(NameMatch::Candidates(candidates)) => {
-            errors.push(USER, lookup::unresolved_message(lang, user_id, &candidates, "rules-of-access-no-person"));
+            errors.push(USER, lookup::unresolved_message(lang, user_id, &candidates, "policy-no-user"));
             *users = candidates;
             None
         }
@@ -208,8 +208,7 @@ async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, Page
     let client = match client {
         NameMatch::Unique(client) => Some(client),
         NameMatch::Candidates(candidates) => {
-            let not_found_key =
-                if client_name.is_empty() { "rules-of-access-why-which" } else { "rules-of-access-no-application" };
+            let not_found_key = if client_name.is_empty() { "policy-explain-which" } else { "policy-no-application" };
             errors.push(CLIENT, lookup::unresolved_message(lang, client_name, &candidates, not_found_key));
             *clients = candidates;
             None
@@ -218,7 +217,7 @@ async fn parse_query(visitor: &AuthenticatedRequest) -> Result<QueryResult, Page
     let scope_text = visitor.query_param(SCOPES).split_whitespace().collect::<Vec<_>>().join(" ");
     let scopes = ScopeList::parse(&scope_text);
     if scopes.is_err() {
-        errors.push(SCOPES, lang.text("rules-of-access-scope-bad-value"));
+        errors.push(SCOPES, lang.text("policy-scope-bad-value"));
     }
     Ok(match (client, scopes) {
         (Some(client), Ok(scopes)) if errors.is_empty() => {
@@ -236,9 +235,9 @@ fn build_inputs(visitor: &AuthenticatedRequest, [users, clients]: CandidateLists
         required,
         ..FormInput::single_line(id, lang.text(label), "off")
     };
-    let user = line(USER, "rules-of-access-why-person", "rules-of-access-why-person-hint", false);
-    let client = line(CLIENT, "rules-of-access-why-application", "rules-of-access-why-application-hint", true);
-    let scopes = line(SCOPES, "rules-of-access-why-scopes", "rules-of-access-why-scopes-hint", false);
+    let user = line(USER, "policy-explain-user", "policy-explain-user-hint", false);
+    let client = line(CLIENT, "policy-explain-application", "policy-explain-application-hint", true);
+    let scopes = line(SCOPES, "policy-explain-scopes", "policy-explain-scopes-hint", false);
     let (user, client) = (with_candidates(lang, user, users), with_candidates(lang, client, clients));
     user.into_iter().chain(client).chain([FormInput { max: 4096, ..scopes }]).collect()
 }

@@ -33,7 +33,7 @@ fn join_items(lang: Lang, rule: PolicyRule, items: &[String]) -> String {
     if first.is_empty() {
         return last.clone();
     }
-    let key = if rule == PolicyRule::Permit { "list" } else { "rules-of-access-or" };
+    let key = if rule == PolicyRule::Permit { "list" } else { "policy-or" };
     message_with_html(lang, key, &[("items", first.join(", ")), ("last", last.clone())]).0
 }
 
@@ -47,7 +47,7 @@ pub(super) fn format_scopes<'a>(
     let mut items: Vec<String> =
         scopes.take(MAX_LISTED_SCOPES).map(|(matching, text)| format_scope(lang, matching, text)).collect();
     if more > 0 {
-        items.push(escape_text(&lang.with("rules-of-access-more-scopes", "number", lang.format_number(more))));
+        items.push(escape_text(&lang.with("policy-more-scopes", "number", lang.format_number(more))));
     }
     join_items(lang, rule, &items)
 }
@@ -55,15 +55,13 @@ pub(super) fn format_scopes<'a>(
 fn format_scope(lang: Lang, matching: MatchingPolicy, scope: &str) -> String {
     match (matching, scope.split_once(":/")) {
         (MatchingPolicy::Path, Some((name, ""))) => {
-            message_with_html(lang, "rules-of-access-any-path", &[("scope", code_html(name))]).0
+            message_with_html(lang, "policy-any-path", &[("scope", code_html(name))]).0
         }
         (MatchingPolicy::Path, Some((name, path))) => {
             let path = code_html(&format!("/{path}"));
-            message_with_html(lang, "rules-of-access-below", &[("scope", code_html(name)), ("path", path)]).0
+            message_with_html(lang, "policy-below", &[("scope", code_html(name)), ("path", path)]).0
         }
-        (MatchingPolicy::Regexp, _) => {
-            message_with_html(lang, "rules-of-access-like", &[("pattern", code_html(scope))]).0
-        }
+        (MatchingPolicy::Regexp, _) => message_with_html(lang, "policy-like", &[("pattern", code_html(scope))]).0,
         (MatchingPolicy::Equal | MatchingPolicy::Path, _) => code_html(scope),
     }
 }

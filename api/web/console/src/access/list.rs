@@ -41,13 +41,13 @@ pub(super) type TabLink = (String, String, bool);
 /// Returns the tabs of the access section.
 pub(super) fn tabs(lang: Lang, current: AccessTab) -> Vec<TabLink> {
     let all = [
-        (AccessTab::ScopePolicies, "/access", "rules-of-access-tab-rules"),
-        (AccessTab::Scopes, "/access/scopes", "rules-of-access-tab-scopes"),
-        (AccessTab::ExchangePolicies, "/access/exchange", "rules-of-access-tab-exchange"),
-        (AccessTab::Explain, "/access/why", "rules-of-access-tab-why"),
+        (AccessTab::ScopePolicies, "/access", "policy-tab-rules"),
+        (AccessTab::Scopes, "/access/scopes", "policy-tab-scopes"),
+        (AccessTab::ExchangePolicies, "/access/exchange", "policy-tab-exchange"),
+        (AccessTab::Explain, "/access/why", "policy-tab-explain"),
         (AccessTab::ClientRoles, "/access/roles", "app-roles-title"),
         (AccessTab::CedarPolicies, "/access/policies", "app-policies-title"),
-        (AccessTab::Subscriptions, "/access/receivers", "receivers-title"),
+        (AccessTab::Subscriptions, "/access/receivers", "subscriptions-title"),
         (AccessTab::Organisations, "/access/organisations", "organisations-title"),
     ];
     all.map(|(tab, href, key)| (href.to_owned(), lang.text(key), tab == current)).into()

@@ -94,7 +94,7 @@ pub(super) async fn resolve_client(
 /// Returns the error message for a name that did not resolve. `not_found_key` is the message key to use when nothing
 /// matches.
 pub(super) fn unresolved_message(lang: Lang, text: &str, choices: &[InputChoice], not_found_key: &str) -> String {
-    let key = if choices.is_empty() { not_found_key } else { "rules-of-access-mean" };
+    let key = if choices.is_empty() { not_found_key } else { "policy-mean" };
     lang.with(key, "text", to_single_line(text, 80))
 }
 
@@ -111,7 +111,7 @@ pub(super) fn with_submitted_name(input: FormInput, form: &Form) -> FormInput {
 
 /// Returns the input for a name, followed by a candidate selector if the name is ambiguous.
 pub(super) fn with_candidates(lang: Lang, input: FormInput, choices: Vec<InputChoice>) -> Vec<FormInput> {
-    let prompt = unresolved_message(lang, &input.value, &choices, "rules-of-access-mean");
+    let prompt = unresolved_message(lang, &input.value, &choices, "policy-mean");
     let candidates = FormInput::single_line(&format!("{}{CANDIDATE_SUFFIX}", input.id), prompt, "off");
     let candidates = (!choices.is_empty()).then_some(FormInput { typed: InputKind::Radio(choices), ..candidates });
     std::iter::once(input).chain(candidates).collect()

@@ -123,7 +123,7 @@ async fn delete(visitor: &AuthenticatedRequest, id: &str) -> Result<Response, Pa
     names.extend((count > MAX_LISTED_USERS).then(|| "…".to_owned()));
     let key = if stranded.complete { "organisations-stranded" } else { "report-partial" };
     let paragraphs =
-        [lang.text("organisations-delete-words"), lang.with(key, "total", lang.format_number(count)), names.join(", ")];
+        [lang.text("organisations-delete-text"), lang.with(key, "total", lang.format_number(count)), names.join(", ")];
     let paragraphs: Vec<String> = paragraphs.into_iter().filter(|paragraphs| !paragraphs.is_empty()).collect();
     panel::confirm(
         visitor,

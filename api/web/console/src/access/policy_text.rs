@@ -25,7 +25,7 @@ pub(super) fn subject_name(
     Ok(match selector {
         UserSelector::AllUsers => String::new(),
         UserSelector::Account(id) => reader.user(id)?.map_or_else(|| id.to_string(), |user| user_label(&user.row)),
-        UserSelector::Group(id) => reader.full_name(id)?.unwrap_or_else(|| lang.text("rules-of-access-gone-group")),
+        UserSelector::Group(id) => reader.full_name(id)?.unwrap_or_else(|| lang.text("policy-gone-group")),
     })
 }
 
@@ -41,35 +41,30 @@ pub(super) fn describe_policy(
 /// Describes a policy as an HTML sentence, given the name that [`subject_name`] returned.
 pub(super) fn describe_with_name(lang: Lang, name: &str, fields: &PolicyFields) -> String {
     let key = match (fields.selector, fields.rule, &fields.scopes) {
-        (UserSelector::AllUsers, PolicyRule::Permit, Some(_)) => "rules-of-access-all-may",
-        (UserSelector::AllUsers, PolicyRule::Permit, None) => "rules-of-access-all-may-any",
-        (UserSelector::AllUsers, PolicyRule::Deny, Some(_)) => "rules-of-access-all-not",
-        (UserSelector::AllUsers, PolicyRule::Deny, None) => "rules-of-access-all-not-any",
-        (UserSelector::Group(_), PolicyRule::Permit, Some(_)) => "rules-of-access-group-may",
-        (UserSelector::Group(_), PolicyRule::Permit, None) => "rules-of-access-group-may-any",
-        (UserSelector::Group(_), PolicyRule::Deny, Some(_)) => "rules-of-access-group-not",
-        (UserSelector::Group(_), PolicyRule::Deny, None) => "rules-of-access-group-not-any",
-        (UserSelector::Account(_), PolicyRule::Permit, Some(_)) => "rules-of-access-person-may",
-        (UserSelector::Account(_), PolicyRule::Permit, None) => "rules-of-access-person-may-any",
-        (UserSelector::Account(_), PolicyRule::Deny, Some(_)) => "rules-of-access-person-not",
-        (UserSelector::Account(_), PolicyRule::Deny, None) => "rules-of-access-person-not-any",
+        (UserSelector::AllUsers, PolicyRule::Permit, Some(_)) => "policy-all-may",
+        (UserSelector::AllUsers, PolicyRule::Permit, None) => "policy-all-may-any",
+        (UserSelector::AllUsers, PolicyRule::Deny, Some(_)) => "policy-all-not",
+        (UserSelector::AllUsers, PolicyRule::Deny, None) => "policy-all-not-any",
+        (UserSelector::Group(_), PolicyRule::Permit, Some(_)) => "policy-group-may",
+        (UserSelector::Group(_), PolicyRule::Permit, None) => "policy-group-may-any",
+        (UserSelector::Group(_), PolicyRule::Deny, Some(_)) => "policy-group-not",
+        (UserSelector::Group(_), PolicyRule::Deny, None) => "policy-group-not-any",
+        (UserSelector::Account(_), PolicyRule::Permit, Some(_)) => "policy-user-may",
+        (UserSelector::Account(_), PolicyRule::Permit, None) => "policy-user-may-any",
+        (UserSelector::Account(_), PolicyRule::Deny, Some(_)) => "policy-user-not",
+        (UserSelector::Account(_), PolicyRule::Deny, None) => "policy-user-not-any",
     };
     let scope_names = fields.scopes.as_deref().unwrap_or_default().iter();
     let scope_list = format_scopes(lang, fields.rule, scope_names.map(|scope| (fields.matching, scope.as_str())));
     let mut sentence = message_with_html(lang, key, &[("what", scope_list), ("name", isolate(name))]).0;
     if fields.block_parents {
-        sentence = format!("{sentence} {}", message_with_html(lang, "rules-of-access-parents-blocked", &[]).0);
+        sentence = format!("{sentence} {}", message_with_html(lang, "policy-parents-blocked", &[]).0);
     } else if fields.leaves_parents_open() {
         sentence = format!("{sentence} {}", message_with_html(lang, "weak-parents-open", &[]).0);
     }
     let Some((attribute, value)) = &fields.attribute else { return sentence };
     format!(
         "{sentence} {}",
-        message_with_html(
-            lang,
-            "rules-of-access-only-with",
-            &[("attribute", isolate(&format!("{attribute}={value}")))]
-        )
-        .0
+        message_with_html(lang, "policy-only-with", &[("attribute", isolate(&format!("{attribute}={value}")))]).0
     )
 }

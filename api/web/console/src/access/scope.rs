@@ -25,7 +25,7 @@ use super::scopes::{ScopeEntry, describe_flags, list_scopes};
 use crate::path::ScopePath;
 
 const NEW_PATH: &str = "/access/scopes/new";
-const LIST_LINK: (&str, &str) = ("/access/scopes", "rules-of-access-scope-back");
+const LIST_LINK: (&str, &str) = ("/access/scopes", "policy-scope-back");
 const SCOPE: &str = "scope";
 const DESCRIPTION: &str = "words";
 const RESTRICTED: &str = "restricted";
@@ -66,13 +66,13 @@ fn to_update_fields(scope: &NewRealmScope, current: &NewRealmScope) -> Vec<(&'st
 fn build_inputs(lang: Lang, form: &Form, entry: Option<&ScopeEntry>) -> (Vec<FormInput>, Vec<FormInput>) {
     let current = entry.map(ScopeEntry::fields).unwrap_or_default();
     let value = FormInput {
-        hint: lang.text("rules-of-access-scope-value-hint"),
+        hint: lang.text("policy-scope-value-hint"),
         max: 128,
-        ..FormInput::single_line(SCOPE, lang.text("rules-of-access-scope-value"), "off")
+        ..FormInput::single_line(SCOPE, lang.text("policy-scope-value"), "off")
     };
     let description = FormInput {
-        hint: lang.text("rules-of-access-scope-words-hint"),
-        ..FormInput::from_stored(DESCRIPTION, lang.text("rules-of-access-scope-words"), &current.description)
+        hint: lang.text("policy-scope-text-hint"),
+        ..FormInput::from_stored(DESCRIPTION, lang.text("policy-scope-text"), &current.description)
     };
     let checkbox = |id: &str, key: &str, enabled: bool| FormInput {
         typed: InputKind::Checkbox,
@@ -82,9 +82,9 @@ fn build_inputs(lang: Lang, form: &Form, entry: Option<&ScopeEntry>) -> (Vec<For
     let checkboxes = [
         system
             .is_none_or(|system| !system.restricted)
-            .then(|| checkbox(RESTRICTED, "rules-of-access-scope-restricted", current.restricted)),
-        Some(checkbox(DEFAULT, "rules-of-access-scope-default", current.default)),
-        system.is_none().then(|| checkbox(PATH, "rules-of-access-scope-path", current.path)),
+            .then(|| checkbox(RESTRICTED, "policy-scope-restricted", current.restricted)),
+        Some(checkbox(DEFAULT, "policy-scope-default", current.default)),
+        system.is_none().then(|| checkbox(PATH, "policy-scope-path", current.path)),
     ];
     let text_inputs = entry.is_none().then_some(value).into_iter().chain([description]);
     let typed = |input: FormInput| input.with_submitted(form);
@@ -94,30 +94,24 @@ fn build_inputs(lang: Lang, form: &Form, entry: Option<&ScopeEntry>) -> (Vec<For
 /// Converts a domain error to form errors.
 fn to_form_errors(lang: Lang, error: RealmScopeError) -> FormErrors {
     let (field, key) = match error {
-        RealmScopeError::Invalid(InvalidRealmScopeError::Value) => (SCOPE, "rules-of-access-scope-bad-value"),
-        RealmScopeError::Invalid(InvalidRealmScopeError::Privileged) => (SCOPE, "rules-of-access-scope-power"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::Value) => (SCOPE, "policy-scope-bad-value"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::Privileged) => (SCOPE, "policy-scope-power"),
         RealmScopeError::Invalid(InvalidRealmScopeError::Reserved) | RealmScopeError::AlreadyExists(_) => {
-            (SCOPE, "rules-of-access-scope-taken")
+            (SCOPE, "policy-scope-taken")
         }
-        RealmScopeError::Invalid(InvalidRealmScopeError::PathNotAllowed) => (SCOPE, "rules-of-access-scope-bad-path"),
-        RealmScopeError::Invalid(InvalidRealmScopeError::OpenIdRestricted) => {
-            (RESTRICTED, "rules-of-access-scope-openid")
-        }
-        RealmScopeError::Invalid(InvalidRealmScopeError::Description) => {
-            (DESCRIPTION, "rules-of-access-scope-bad-words")
-        }
-        RealmScopeError::Invalid(InvalidRealmScopeError::RestrictedDefault) => {
-            (DEFAULT, "rules-of-access-scope-either")
-        }
-        RealmScopeError::TooMany => (SCOPE, "rules-of-access-scope-too-many"),
-        RealmScopeError::NotFound(_) => (SCOPE, "rules-of-access-gone"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::PathNotAllowed) => (SCOPE, "policy-scope-bad-path"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::OpenIdRestricted) => (RESTRICTED, "policy-scope-openid"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::Description) => (DESCRIPTION, "policy-scope-bad-text"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::RestrictedDefault) => (DEFAULT, "policy-scope-either"),
+        RealmScopeError::TooMany => (SCOPE, "policy-scope-too-many"),
+        RealmScopeError::NotFound(_) => (SCOPE, "policy-gone"),
     };
     FormErrors::single(field, lang.text(key))
 }
 
 fn summarise_flags(lang: Lang, current: &NewRealmScope) -> String {
     let flags = describe_flags(lang, current);
-    if flags.is_empty() { lang.text("rules-of-access-scope-plain") } else { flags.join(" ") }
+    if flags.is_empty() { lang.text("policy-scope-plain") } else { flags.join(" ") }
 }
 
 async fn render_new(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
@@ -126,14 +120,14 @@ async fn render_new(visitor: &AuthenticatedRequest, errors: FormErrors) -> Resul
         visitor.authorize_read(view, Permission::Administer)?;
         let (inputs, more) = build_inputs(lang, &form, None);
         Ok(Some(DetailView {
-            title: lang.text("rules-of-access-scope-new-title"),
-            heading: escape_text(&lang.text("rules-of-access-scope-new-title")),
+            title: lang.text("policy-scope-new-title"),
+            heading: escape_text(&lang.text("policy-scope-new-title")),
             back: LIST_LINK,
             action: NEW_PATH.to_owned(),
             inputs,
             more,
             more_now: summarise_flags(lang, &NewRealmScope::default()),
-            submit: "rules-of-access-scope-save",
+            submit: "policy-scope-save",
             ..DetailView::default()
         }))
     };
@@ -161,8 +155,7 @@ async fn render_existing(
         if let Some(description) = inputs.iter_mut().find(|input| input.id == DESCRIPTION && theirs.is_some()) {
             description.was.clone_from(&theirs);
         }
-        let delete =
-            if entry.system.is_some() { "rules-of-access-scope-usual" } else { "rules-of-access-scope-delete" };
+        let delete = if entry.system.is_some() { "policy-scope-usual" } else { "policy-scope-delete" };
         Ok(Some(DetailView {
             title: entry.scope.value.clone(),
             heading: code_html(&entry.scope.value),
@@ -171,7 +164,7 @@ async fn render_existing(
             inputs,
             more,
             more_now: summarise_flags(lang, &entry.fields()),
-            submit: "rules-of-access-scope-save",
+            submit: "policy-scope-save",
             delete: entry.custom.is_some().then_some(delete),
             ..DetailView::default()
         }))
@@ -180,7 +173,7 @@ async fn render_existing(
 }
 
 async fn redirect_not_found(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
-    visitor.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(visitor.lang().text("rules-of-access-gone"))).await
+    visitor.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(visitor.lang().text("policy-gone"))).await
 }
 
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -213,7 +206,7 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     });
     match created.await? {
         Ok(id) => {
-            let outcome = FlashMessage::success(lang.with("rules-of-access-scope-done", "scope", new.value.as_str()));
+            let outcome = FlashMessage::success(lang.with("policy-scope-done", "scope", new.value.as_str()));
             let undo = [("act", "delete".to_owned()), ("sure", new.value)];
             visitor
                 .redirect_with_outcome(LIST_LINK.0, with_undo_fields(outcome, &format!("{}/{id}", LIST_LINK.0), &undo))
@@ -275,7 +268,7 @@ async fn save(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Respon
     });
     match saved.await? {
         Ok((href, old, new)) => {
-            let outcome = FlashMessage::success(lang.with("rules-of-access-scope-done", "scope", new.value.as_str()));
+            let outcome = FlashMessage::success(lang.with("policy-scope-done", "scope", new.value.as_str()));
             let outcome =
                 if old == new { outcome } else { with_undo_fields(outcome, &href, &to_update_fields(&old, &new)) };
             visitor.redirect_with_outcome(LIST_LINK.0, outcome).await
@@ -301,9 +294,9 @@ async fn delete(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Resp
     let old = entry.fields();
     if entry.system.is_none() && !visitor.has_confirmed(&old.value) {
         let prompt = ConfirmationPrompt {
-            title: lang.with("rules-of-access-scope-delete-title", "scope", old.value.as_str()),
-            text: vec![Safe(escape_text(&lang.text("rules-of-access-scope-delete-words")))],
-            submit: lang.text("rules-of-access-scope-delete"),
+            title: lang.with("policy-scope-delete-title", "scope", old.value.as_str()),
+            text: vec![Safe(escape_text(&lang.text("policy-scope-delete-text")))],
+            submit: lang.text("policy-scope-delete"),
             action: href(&entry),
             fields: vec![("act".to_owned(), "delete".to_owned())],
             sure: old.value,
@@ -316,7 +309,7 @@ async fn delete(visitor: &AuthenticatedRequest, path: &ScopePath) -> Result<Resp
     if deleted.await?.is_err() {
         return redirect_not_found(visitor).await;
     }
-    let message = lang.with("rules-of-access-scope-done-deleted", "scope", old.value.as_str());
+    let message = lang.with("policy-scope-done-deleted", "scope", old.value.as_str());
     let (action, fields) = match entry.system {
         None => (NEW_PATH.to_owned(), to_form_fields(&old)),
         Some(defaults) => {

@@ -18,13 +18,13 @@ use super::policy_text::{describe_with_name, subject_name};
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::ScopePolicies,
-    title: "rules-of-access-title",
-    intro: "rules-of-access-intro",
-    count: "rules-of-access-count",
-    search: "rules-of-access-search",
-    none: "rules-of-access-none",
-    add: ("/access/rules/new", "rules-of-access-add"),
-    file_name: "rules-of-access-file",
+    title: "policy-title",
+    intro: "policy-intro",
+    count: "policy-count",
+    search: "policy-search",
+    none: "policy-none",
+    add: ("/access/rules/new", "policy-add"),
+    file_name: "policy-file",
     heads: &["rule", "for", "name", "matching", "scopes", "note"],
 };
 

@@ -42,7 +42,7 @@ fn count_affected_users(
         UserSelector::Group(group) => reader.members(group, None, MAX_COUNTED_MEMBERS + 1)?.len(),
     };
     Ok(if count > MAX_COUNTED_MEMBERS && selector != UserSelector::AllUsers {
-        (count, lang.with("rules-of-access-more-than", "number", lang.format_number(MAX_COUNTED_MEMBERS)))
+        (count, lang.with("policy-more-than", "number", lang.format_number(MAX_COUNTED_MEMBERS)))
     } else {
         (count, lang.format_number(count))
     })
@@ -60,13 +60,13 @@ fn describe_effect(
     };
     let others: Vec<bool> = reader.policies()?.iter().map(permits).collect::<Result<_, _>>()?;
     if fields.rule == PolicyRule::Permit && !others.contains(&true) {
-        return Ok(lang.text("rules-of-access-last"));
+        return Ok(lang.text("policy-last"));
     }
     let (count, number) = count_affected_users(lang, reader, lists, fields.selector)?;
     let mut args = FluentArgs::new();
     args.set("count", count);
     args.set("number", number);
-    let key = if fields.rule == PolicyRule::Permit { "rules-of-access-loses" } else { "rules-of-access-gains" };
+    let key = if fields.rule == PolicyRule::Permit { "policy-loses" } else { "policy-gains" };
     Ok(lang.format(key, &args))
 }
 
@@ -84,9 +84,9 @@ pub(super) async fn delete(visitor: &AuthenticatedRequest, id: PolicyId) -> Resu
         let confirmation = revision.0.to_string();
         if !visitor.has_confirmed(&confirmation) {
             let prompt = ConfirmationPrompt {
-                title: lang.text("rules-of-access-delete-title"),
+                title: lang.text("policy-delete-title"),
                 text: vec![Safe(sentence), Safe(escape_text(&effect))],
-                submit: lang.text("rules-of-access-delete"),
+                submit: lang.text("policy-delete"),
                 action: href(id),
                 fields: vec![("act".to_owned(), "delete".to_owned())],
                 sure: confirmation,
@@ -98,8 +98,7 @@ pub(super) async fn delete(visitor: &AuthenticatedRequest, id: PolicyId) -> Resu
         let deleted = visitor.transact(|tx| policy::delete(tx, visitor.realm(), id, Some(revision), &visitor.caller));
         match deleted.await? {
             Ok(()) => {
-                let outcome =
-                    FlashMessage::success(lang.with("rules-of-access-done-deleted", "rule", strip_html(&sentence)));
+                let outcome = FlashMessage::success(lang.with("policy-done-deleted", "rule", strip_html(&sentence)));
                 return visitor
                     .redirect_with_outcome(
                         "/access",

@@ -22,7 +22,7 @@ use super::{policy_text, scope_policy_delete};
 use crate::path::IdPath;
 
 const NEW_PATH: &str = "/access/rules/new";
-const LIST_LINK: (&str, &str) = ("/access", "rules-of-access-back");
+const LIST_LINK: (&str, &str) = ("/access", "policy-back");
 /// The form field with the revision on which the form is based.
 const REVISION: &str = "revision";
 
@@ -65,12 +65,12 @@ async fn render_new(visitor: &AuthenticatedRequest, invalid: PolicyFormError) ->
     let detail = |view: &View<'_>, _| {
         visitor.authorize_read(view, Permission::Administer)?;
         Ok(Some(DetailView {
-            title: lang.text("rules-of-access-new-title"),
-            heading: escape_text(&lang.text("rules-of-access-new-title")),
+            title: lang.text("policy-new-title"),
+            heading: escape_text(&lang.text("policy-new-title")),
             back: LIST_LINK,
             action: NEW_PATH.to_owned(),
             inputs: scope_policy_form::build_inputs(lang, &form, None, &choices),
-            submit: "rules-of-access-save",
+            submit: "policy-save",
             ..DetailView::default()
         }))
     };
@@ -95,10 +95,10 @@ async fn render_existing(
         let mut detail = DetailView {
             title: strip_html(&sentence),
             heading: sentence,
-            notes: vec![escape_text(&lang.with("rules-of-access-changed-on", "day", day))],
+            notes: vec![escape_text(&lang.with("policy-changed-on", "day", day))],
             back: LIST_LINK,
             action: href(id),
-            submit: "rules-of-access-save",
+            submit: "policy-save",
             ..DetailView::default()
         };
         if !can_edit {
@@ -121,7 +121,7 @@ async fn render_existing(
         let revision =
             form.get(REVISION).filter(|_| !conflict).map_or_else(|| stored.revision.0.to_string(), str::to_owned);
         detail.hidden = vec![(REVISION, revision)];
-        detail.delete = Some("rules-of-access-delete");
+        detail.delete = Some("policy-delete");
         Ok(Some(detail))
     };
     detail::render(visitor, errors, detail).await
@@ -142,7 +142,7 @@ async fn load_policy(
 
 /// Redirects to the list with a message that the policy no longer exists.
 pub(super) async fn redirect_not_found(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
-    visitor.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(visitor.lang().text("rules-of-access-gone"))).await
+    visitor.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(visitor.lang().text("policy-gone"))).await
 }
 
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -167,7 +167,7 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
         }
     };
     let Some((sentence, stored)) = load_policy(&visitor, id).await? else { return redirect_not_found(&visitor).await };
-    let outcome = FlashMessage::success(lang.with("rules-of-access-done", "rule", sentence));
+    let outcome = FlashMessage::success(lang.with("policy-done", "rule", sentence));
     visitor
         .redirect_with_outcome(
             LIST_LINK.0,
@@ -219,7 +219,7 @@ async fn save(visitor: &AuthenticatedRequest, id: PolicyId, fields: PolicyFields
     let Some((sentence, stored)) = load_policy(visitor, id).await? else { return redirect_not_found(visitor).await };
     match saved {
         Ok((old, row)) => {
-            let outcome = FlashMessage::success(lang.with("rules-of-access-done", "rule", sentence));
+            let outcome = FlashMessage::success(lang.with("policy-done", "rule", sentence));
             // Offer undo only if the policy has not changed since, so that no later change is reverted with it.
             let outcome = if stored.row == row && row.to_fields().is_ok_and(|new| new != old) {
                 let mut fields = to_form_fields(&old);
@@ -232,7 +232,7 @@ async fn save(visitor: &AuthenticatedRequest, id: PolicyId, fields: PolicyFields
         }
         Err(UpdatePolicyError::NotFound) => redirect_not_found(visitor).await,
         Err(UpdatePolicyError::RevisionMismatch) => {
-            let errors = FormErrors::single(RULE, lang.with("rules-of-access-clash", "rule", sentence));
+            let errors = FormErrors::single(RULE, lang.with("policy-clash", "rule", sentence));
             render_existing(visitor, id, errors.into(), true).await
         }
         Err(UpdatePolicyError::Invalid(error)) => {

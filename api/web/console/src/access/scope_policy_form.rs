@@ -47,12 +47,12 @@ fn radio_input(id: &str, label: String, value: &str, choices: Vec<InputChoice>) 
 
 /// Builds the input that chooses between permit and deny.
 pub(super) fn rule_input(lang: Lang, value: PolicyRule) -> FormInput {
-    let hint = lang.text("rules-of-access-rule-deny-hint");
+    let hint = lang.text("policy-rule-deny-hint");
     let choices = vec![
-        InputChoice::new(PolicyRule::Permit.name(), lang.text("rules-of-access-rule-permit")),
-        InputChoice { hint, ..InputChoice::new(PolicyRule::Deny.name(), lang.text("rules-of-access-rule-deny")) },
+        InputChoice::new(PolicyRule::Permit.name(), lang.text("policy-rule-permit")),
+        InputChoice { hint, ..InputChoice::new(PolicyRule::Deny.name(), lang.text("policy-rule-deny")) },
     ];
-    radio_input(RULE, lang.text("rules-of-access-rule"), value.name(), choices)
+    radio_input(RULE, lang.text("policy-rule"), value.name(), choices)
 }
 
 /// Builds the inputs for the scopes and their matching mode.
@@ -62,25 +62,25 @@ pub(super) fn scope_inputs(lang: Lang, matching: MatchingPolicy, scopes: &[Strin
         InputChoice { hint, ..InputChoice::new(matching.name(), lang.text(label)) }
     };
     let choices = vec![
-        choice(MatchingPolicy::Equal, "rules-of-access-matching-equal", ""),
-        choice(MatchingPolicy::Path, "rules-of-access-matching-path", "rules-of-access-matching-path-hint"),
-        choice(MatchingPolicy::Regexp, "rules-of-access-matching-pattern", "rules-of-access-matching-pattern-hint"),
+        choice(MatchingPolicy::Equal, "policy-matching-equal", ""),
+        choice(MatchingPolicy::Path, "policy-matching-path", "policy-matching-path-hint"),
+        choice(MatchingPolicy::Regexp, "policy-matching-pattern", "policy-matching-pattern-hint"),
     ];
     let lines = FormInput {
         typed: InputKind::TextArea,
         value: scopes.join("\n"),
-        hint: lang.text("rules-of-access-scopes-hint"),
+        hint: lang.text("policy-scopes-hint"),
         required: false,
         max: 40_000,
-        ..FormInput::single_line(SCOPES, lang.text("rules-of-access-scopes"), "off")
+        ..FormInput::single_line(SCOPES, lang.text("policy-scopes"), "off")
     };
-    [lines, radio_input(MATCHING, lang.text("rules-of-access-matching"), matching.name(), choices)]
+    [lines, radio_input(MATCHING, lang.text("policy-matching"), matching.name(), choices)]
 }
 
 /// Builds the input for the administrators' note on a policy.
 pub(super) fn note_input(lang: Lang, value: &str) -> FormInput {
-    let hint = lang.text("rules-of-access-note-hint");
-    FormInput { hint, max: MAX_DESCRIPTION, ..FormInput::from_stored(NOTE, lang.text("rules-of-access-note"), value) }
+    let hint = lang.text("policy-note-hint");
+    FormInput { hint, max: MAX_DESCRIPTION, ..FormInput::from_stored(NOTE, lang.text("policy-note"), value) }
 }
 
 /// Builds the form's inputs from the stored policy and the name of its group or user, then applies any submitted
@@ -97,34 +97,31 @@ pub(super) fn build_inputs(
         // Default to a group, so that no policy applies to all users by accident.
         None => (&fallback, "group", String::new()),
     };
-    let subject_kinds = [
-        ("everybody", "rules-of-access-for-everybody"),
-        ("group", "rules-of-access-for-group"),
-        ("person", "rules-of-access-for-person"),
-    ];
+    let subject_kinds =
+        [("everybody", "policy-for-all-users"), ("group", "policy-for-group"), ("person", "policy-for-user")];
     let subject_kinds = subject_kinds.map(|(value, label)| InputChoice::new(value, lang.text(label))).into();
     let subject = FormInput {
         value: subject_name,
-        hint: lang.text("rules-of-access-whom-hint"),
+        hint: lang.text("policy-subject-hint"),
         required: false,
         max: 512,
-        ..FormInput::single_line(SUBJECT, lang.text("rules-of-access-whom"), "off")
+        ..FormInput::single_line(SUBJECT, lang.text("policy-subject"), "off")
     };
     let [scopes, matching] = scope_inputs(lang, fields.matching, fields.scopes.as_deref().unwrap_or_default());
-    let selected = radio_input(FOR, lang.text("rules-of-access-for"), selected, subject_kinds);
+    let selected = radio_input(FOR, lang.text("policy-for"), selected, subject_kinds);
     let attribute = FormInput {
         value: format_condition(fields),
-        hint: lang.text("rules-of-access-attribute-hint"),
+        hint: lang.text("policy-attribute-hint"),
         required: false,
         max: 400,
-        ..FormInput::single_line(ATTRIBUTE, lang.text("rules-of-access-attribute"), "off")
+        ..FormInput::single_line(ATTRIBUTE, lang.text("policy-attribute"), "off")
     };
     let block_parents = FormInput {
         typed: InputKind::Checkbox,
         value: block_parents_value(fields),
-        hint: lang.text("rules-of-access-block-parents-hint"),
+        hint: lang.text("policy-block-parents-hint"),
         required: false,
-        ..FormInput::single_line(BLOCK_PARENTS, lang.text("rules-of-access-block-parents"), "off")
+        ..FormInput::single_line(BLOCK_PARENTS, lang.text("policy-block-parents"), "off")
     };
     let all = [
         rule_input(lang, fields.rule),
@@ -167,11 +164,11 @@ async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSel
     let subject_name = lookup::submitted_name(form, SUBJECT);
     let is_group = match (form.get(FOR), subject_name) {
         (Some("everybody"), "") => return Ok(Ok(UserSelector::AllUsers)),
-        (Some("everybody"), _) => return Ok(invalid(SUBJECT, "rules-of-access-both")),
-        (Some("group" | "person"), "") => return Ok(invalid(SUBJECT, "rules-of-access-nobody-named")),
+        (Some("everybody"), _) => return Ok(invalid(SUBJECT, "policy-both")),
+        (Some("group" | "person"), "") => return Ok(invalid(SUBJECT, "policy-no-subject")),
         (Some("group"), _) => true,
         (Some("person"), _) => false,
-        _ => return Ok(invalid(FOR, "rules-of-access-choose")),
+        _ => return Ok(invalid(FOR, "policy-choose")),
     };
     let found = visitor.read_listings(Permission::Administer, |reader, lists| {
         Ok(if is_group {
@@ -187,7 +184,7 @@ async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSel
         })
     });
     Ok(found.await?.map_err(|choices| {
-        let fallback = if is_group { "rules-of-access-no-group" } else { "rules-of-access-no-person" };
+        let fallback = if is_group { "policy-no-group" } else { "policy-no-user" };
         PolicyFormError {
             errors: FormErrors::single(SUBJECT, lookup::unresolved_message(lang, subject_name, &choices, fallback)),
             choices,
@@ -206,7 +203,7 @@ pub(super) async fn parse(visitor: &AuthenticatedRequest) -> Result<Result<Polic
     };
     for (field, is_missing) in [(RULE, rule.is_none()), (MATCHING, matching.is_none())] {
         if is_missing {
-            invalid.errors.push(field, lang.text("rules-of-access-choose"));
+            invalid.errors.push(field, lang.text("policy-choose"));
         }
     }
     let (Some(rule), Some(matching), Some(selector)) = (rule, matching, selector) else { return Ok(Err(invalid)) };
@@ -230,9 +227,9 @@ pub(super) fn format_condition(fields: &PolicyFields) -> String {
 /// Returns the error message for an invalid scope.
 pub(super) fn scope_error_message(lang: Lang, scope: &str, error: PolicyScopeError) -> String {
     let key = match error {
-        PolicyScopeError::MissingPath | PolicyScopeError::Scope(InvalidScopeError::Path) => "rules-of-access-bad-path",
-        PolicyScopeError::Pattern(_) => "rules-of-access-bad-pattern",
-        PolicyScopeError::TooLong | PolicyScopeError::Empty | PolicyScopeError::Scope(_) => "rules-of-access-bad-scope",
+        PolicyScopeError::MissingPath | PolicyScopeError::Scope(InvalidScopeError::Path) => "policy-bad-path",
+        PolicyScopeError::Pattern(_) => "policy-bad-pattern",
+        PolicyScopeError::TooLong | PolicyScopeError::Empty | PolicyScopeError::Scope(_) => "policy-bad-scope",
     };
     lang.with(key, "scope", to_single_line(scope, 80))
 }
@@ -240,23 +237,21 @@ pub(super) fn scope_error_message(lang: Lang, scope: &str, error: PolicyScopeErr
 /// Converts a domain error to form errors.
 pub(super) fn to_form_errors(lang: Lang, fields: &PolicyFields, error: &CreatePolicyError) -> FormErrors {
     let (field, key) = match error {
-        CreatePolicyError::UserNotFound => (SUBJECT, "rules-of-access-no-person"),
-        CreatePolicyError::GroupNotFound => (SUBJECT, "rules-of-access-no-group"),
-        CreatePolicyError::Duplicate(_) => (SCOPES, "rules-of-access-same"),
-        CreatePolicyError::TooMany | CreatePolicyError::TooManyPatterns => (SCOPES, "rules-of-access-too-many"),
-        CreatePolicyError::Invalid(InvalidPolicyError::Description(_)) => (NOTE, "rules-of-access-bad-note"),
+        CreatePolicyError::UserNotFound => (SUBJECT, "policy-no-user"),
+        CreatePolicyError::GroupNotFound => (SUBJECT, "policy-no-group"),
+        CreatePolicyError::Duplicate(_) => (SCOPES, "policy-same"),
+        CreatePolicyError::TooMany | CreatePolicyError::TooManyPatterns => (SCOPES, "policy-too-many"),
+        CreatePolicyError::Invalid(InvalidPolicyError::Description(_)) => (NOTE, "policy-bad-note"),
         CreatePolicyError::Invalid(InvalidPolicyError::EmptyScopes | InvalidPolicyError::ScopesRequired(_)) => {
-            (SCOPES, "rules-of-access-scopes-needed")
+            (SCOPES, "policy-scopes-needed")
         }
-        CreatePolicyError::Invalid(InvalidPolicyError::Attribute) => (ATTRIBUTE, "rules-of-access-attribute-hint"),
-        CreatePolicyError::Invalid(InvalidPolicyError::AttributeNeedsUpgrade) => (ATTRIBUTE, "refused-too-early"),
+        CreatePolicyError::Invalid(InvalidPolicyError::Attribute) => (ATTRIBUTE, "policy-attribute-hint"),
+        CreatePolicyError::Invalid(InvalidPolicyError::AttributeNeedsUpgrade) => (ATTRIBUTE, "denied-too-early"),
         CreatePolicyError::Invalid(InvalidPolicyError::BlockParentsNotApplicable) => {
-            (BLOCK_PARENTS, "rules-of-access-block-parents-unfit")
+            (BLOCK_PARENTS, "policy-block-parents-unfit")
         }
-        CreatePolicyError::Invalid(InvalidPolicyError::BlockParentsNeedsUpgrade) => {
-            (BLOCK_PARENTS, "refused-too-early")
-        }
-        CreatePolicyError::Invalid(InvalidPolicyError::TooManyScopes) => (SCOPES, "rules-of-access-too-many-scopes"),
+        CreatePolicyError::Invalid(InvalidPolicyError::BlockParentsNeedsUpgrade) => (BLOCK_PARENTS, "denied-too-early"),
+        CreatePolicyError::Invalid(InvalidPolicyError::TooManyScopes) => (SCOPES, "policy-too-many-scopes"),
         CreatePolicyError::Invalid(InvalidPolicyError::Scope { index: place, error: failure }) => {
             let scope = fields.scopes.as_ref().and_then(|scopes| scopes.get(*place)).map_or("", String::as_str);
             return FormErrors::single(SCOPES, scope_error_message(lang, scope, *failure));

@@ -19,13 +19,13 @@ use super::list::{self, AccessTab, ListConfig, ListRow};
 
 const LIST_CONFIG: ListConfig = ListConfig {
     tab: AccessTab::Scopes,
-    title: "rules-of-access-scopes-title",
-    intro: "rules-of-access-scopes-intro",
-    count: "rules-of-access-scopes-count",
-    search: "rules-of-access-scopes-search",
-    none: "rules-of-access-scopes-intro",
-    add: ("/access/scopes/new", "rules-of-access-scopes-add"),
-    file_name: "rules-of-access-scopes-file",
+    title: "policy-scopes-title",
+    intro: "policy-scopes-intro",
+    count: "policy-scopes-count",
+    search: "policy-scopes-search",
+    none: "policy-scopes-intro",
+    add: ("/access/scopes/new", "policy-scopes-add"),
+    file_name: "policy-scopes-file",
     heads: &["scope", "words", "notes"],
 };
 
@@ -65,9 +65,9 @@ impl ScopeEntry {
 /// Describes the flags that are set on a scope, as plain text.
 pub(super) fn describe_flags(lang: Lang, scope: &NewRealmScope) -> Vec<String> {
     let all = [
-        (scope.restricted, "rules-of-access-scope-restricted"),
-        (scope.default, "rules-of-access-scope-default"),
-        (scope.path, "rules-of-access-scope-path"),
+        (scope.restricted, "policy-scope-restricted"),
+        (scope.default, "policy-scope-default"),
+        (scope.path, "policy-scope-path"),
     ];
     all.into_iter().filter(|(enabled, _)| *enabled).map(|(_, key)| lang.text(key)).collect()
 }

@@ -23,9 +23,9 @@ use crate::panel::{
 
 const PATH: &str = "/access/receivers";
 const KINDS: [(SubscriptionKind, &str); 3] = [
-    (SubscriptionKind::Webhook, "receivers-webhook"),
-    (SubscriptionKind::Ssf, "receivers-ssf"),
-    (SubscriptionKind::Scim, "receivers-scim"),
+    (SubscriptionKind::Webhook, "subscriptions-webhook"),
+    (SubscriptionKind::Ssf, "subscriptions-ssf"),
+    (SubscriptionKind::Scim, "subscriptions-scim"),
 ];
 
 fn href(id: &str) -> String {
@@ -34,10 +34,10 @@ fn href(id: &str) -> String {
 
 fn state_label(lang: Lang, subscription: &SubscriptionView) -> String {
     lang.text(match subscription.state {
-        "on" => "receivers-on",
-        "failing" => "receivers-failing",
-        "restored" => "receivers-restored",
-        _ => "receivers-off",
+        "on" => "subscriptions-on",
+        "failing" => "subscriptions-failing",
+        "restored" => "subscriptions-restored",
+        _ => "subscriptions-off",
     })
 }
 
@@ -49,15 +49,15 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
     let secret = FormInput {
         complete: "new-password",
         max: 4_096,
-        ..optional_input(lang, "secret", ["receivers-secret", "receivers-secret-hint"], "")
+        ..optional_input(lang, "secret", ["subscriptions-secret", "subscriptions-secret-hint"], "")
     };
     let all = [
-        Some(required_input(lang, "url", ["receivers-url", ""], text(|subscription| subscription.url.clone()))),
+        Some(required_input(lang, "url", ["subscriptions-url", ""], text(|subscription| subscription.url.clone()))),
         is_kind(&[SubscriptionKind::Webhook]).then(|| {
             optional_input(
                 lang,
                 "lines-events",
-                ["receivers-events", "receivers-events-hint"],
+                ["subscriptions-events", "subscriptions-events-hint"],
                 text(|subscription| subscription.events.join("\n")),
             )
         }),
@@ -65,7 +65,7 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
             optional_input(
                 lang,
                 "application",
-                ["panel-application", "receivers-application-hint"],
+                ["panel-application", "subscriptions-application-hint"],
                 text(|subscription| subscription.application.clone().unwrap_or_default()),
             )
         }),
@@ -73,14 +73,14 @@ fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<Form
             optional_input(
                 lang,
                 "lines-groups",
-                ["menu-groups", "receivers-groups-hint"],
+                ["menu-groups", "subscriptions-groups-hint"],
                 text(|subscription| subscription.groups.join("\n")),
             )
         }),
         Some(secret),
         subscription
             .filter(|subscription| subscription.kind == SubscriptionKind::Webhook)
-            .map(|_| checkbox_input(lang, "new-key", ["receivers-new-key", ""], false)),
+            .map(|_| checkbox_input(lang, "new-key", ["subscriptions-new-key", ""], false)),
     ];
     all.into_iter().flatten().collect()
 }
@@ -95,27 +95,30 @@ fn list_panel(visitor: &AuthenticatedRequest, all: &[SubscriptionView], can_mana
             subscription.behind.to_string().into(),
         ]
     };
-    let mut parts =
-        build_table(lang, &["column-name", "receivers-url", "panel-state", "receivers-behind"], all.iter().map(row));
+    let mut parts = build_table(
+        lang,
+        &["column-name", "subscriptions-url", "panel-state", "subscriptions-behind"],
+        all.iter().map(row),
+    );
     if can_manage {
         let choices = KINDS.map(|(kind, key)| InputChoice::new(kind.name(), lang.text(key))).into();
         let kind = FormInput {
             typed: InputKind::Radio(choices),
             ..required_input(lang, "kind", ["column-kind", ""], SubscriptionKind::Webhook.name())
         };
-        let all = [required_input(lang, "name", ["column-name", "receivers-name-hint"], ""), kind]
+        let all = [required_input(lang, "name", ["column-name", "subscriptions-name-hint"], ""), kind]
             .into_iter()
             .chain(build_inputs(lang, None))
             .collect();
         parts.extend([
-            PanelPart::Heading(lang.text("receivers-new")),
+            PanelPart::Heading(lang.text("subscriptions-new")),
             PanelPart::Form(PanelForm::post(visitor, "new", all, "panel-save")),
         ]);
     }
     Panel {
-        title: lang.text("receivers-title"),
+        title: lang.text("subscriptions-title"),
         tabs: tabs(lang, AccessTab::Subscriptions),
-        notes: vec![lang.text("receivers-intro")],
+        notes: vec![lang.text("subscriptions-intro")],
         parts,
         ..Panel::default()
     }
@@ -125,7 +128,7 @@ fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView,
     let (lang, id) = (visitor.lang(), subscription.id.as_str());
     let delivered = subscription
         .delivered_ms
-        .map_or_else(|| lang.text("receivers-never"), |ms| time_format::format_date_time(lang, ms).text);
+        .map_or_else(|| lang.text("subscriptions-never"), |ms| time_format::format_date_time(lang, ms).text);
     let row = vec![
         state_label(lang, subscription).into(),
         subscription.position.to_string().into(),
@@ -135,30 +138,30 @@ fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView,
     let mut parts: Vec<PanelPart> = subscription
         .answer
         .iter()
-        .map(|response| PanelPart::Warning(lang.with("receivers-answer", "answer", response.as_str())))
+        .map(|response| PanelPart::Warning(lang.with("subscriptions-answer", "answer", response.as_str())))
         .collect();
     parts.extend(build_table(
         lang,
-        &["panel-state", "receivers-position", "receivers-behind", "receivers-delivered"],
+        &["panel-state", "subscriptions-position", "subscriptions-behind", "subscriptions-delivered"],
         [row].into_iter(),
     ));
     if subscription.kind == SubscriptionKind::Scim {
         parts.push(PanelPart::Links(vec![(
             urls::build("/reports/refused-people", &[("receiver", id)]),
-            lang.text("report-refused-people"),
+            lang.text("report-rejected-users"),
         )]));
     }
     if can_manage {
         let reconcile = (subscription.kind == SubscriptionKind::Scim)
-            .then(|| checkbox_input(lang, "reconcile", ["receivers-reconcile", ""], false));
-        let resume = [optional_input(lang, "after", ["receivers-after", "receivers-after-hint"], "")]
+            .then(|| checkbox_input(lang, "reconcile", ["subscriptions-reconcile", ""], false));
+        let resume = [optional_input(lang, "after", ["subscriptions-after", "subscriptions-after-hint"], "")]
             .into_iter()
             .chain(reconcile)
             .collect();
         let off = matches!(subscription.state, "on" | "failing")
-            .then(|| ActionButton::new(lang.text("receivers-switch-off"), "off", id));
+            .then(|| ActionButton::new(lang.text("subscriptions-disable"), "off", id));
         parts.extend([
-            PanelPart::Form(PanelForm::post(visitor, "on", resume, "receivers-go-on").with_hidden("name", id)),
+            PanelPart::Form(PanelForm::post(visitor, "on", resume, "subscriptions-resume").with_hidden("name", id)),
             PanelPart::Heading(lang.text("panel-settings")),
             PanelPart::Form(
                 PanelForm::post(visitor, "set", build_inputs(lang, Some(subscription)), "panel-save")
@@ -173,7 +176,7 @@ fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView,
     let notes = KINDS.iter().filter(|(kind, _)| *kind == subscription.kind).map(|(_, key)| lang.text(key)).collect();
     Panel {
         title: subscription.id.clone(),
-        back: Some((PATH, lang.text("receivers-title"))),
+        back: Some((PATH, lang.text("subscriptions-title"))),
         notes,
         parts,
         ..Panel::default()
@@ -195,7 +198,7 @@ async fn render(
         None if id.is_empty() => list_panel(visitor, &all, can_manage),
         None => return Err(visitor.page.fail(PageErrorKind::NotFound)),
     };
-    let once = key.map(|key| (visitor.lang().text("receivers-key-once"), key));
+    let once = key.map(|key| (visitor.lang().text("subscriptions-key-once"), key));
     Panel { action: PATH.to_owned(), once, errors, ..panel }.render(visitor, MenuSection::Access).await
 }
 
@@ -241,7 +244,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         action @ ("new" | "set") => return save(&visitor, id, action == "new").await,
         "on" => {
             let Ok(after) = optional_value(&visitor, "after").map(|text| text.parse()).transpose() else {
-                return render(&visitor, id, None, FormErrors::single("after", lang.text("receivers-after-hint")))
+                return render(&visitor, id, None, FormErrors::single("after", lang.text("subscriptions-after-hint")))
                     .await;
             };
             let options = EnableSubscriptionRequest { after, reconcile: visitor.form().has("reconcile") };
@@ -258,7 +261,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 &visitor,
                 (MenuSection::Access, PATH, href(id)),
                 message,
-                &[lang.text("receivers-delete-words")],
+                &[lang.text("subscriptions-delete-text")],
                 id,
             )
             .await;

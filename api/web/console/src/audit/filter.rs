@@ -65,7 +65,7 @@ impl AuditFilterForm {
             if !user.is_empty() {
                 filter.user = resolve_user(reader, user)?;
                 if filter.user.is_none() {
-                    filter.errors.push(USER, lang.text("history-nobody"));
+                    filter.errors.push(USER, lang.text("audit-no-users"));
                 }
             }
             if !actor.is_empty() {
@@ -79,7 +79,7 @@ impl AuditFilterForm {
             let text = visitor.query_param(name);
             let end = parse_end_of_day(text);
             if end.is_none() && !text.is_empty() {
-                filter.errors.push(name, lang.text("history-no-day"));
+                filter.errors.push(name, lang.text("audit-no-day"));
             }
             end.map(|end| Timestamp(end.saturating_sub(before)))
         };
@@ -111,9 +111,9 @@ pub(super) fn build_inputs(lang: Lang, visitor: &AuthenticatedRequest) -> Vec<Fo
         ..FormInput::single_line(id, lang.text(label), "off")
     };
     vec![
-        input(USER, "history-person", "history-person-hint"),
-        input(ACTOR, "history-actor", "history-actor-hint"),
-        input(SINCE, "history-since", "history-day-hint"),
-        input(UNTIL, "history-until", ""),
+        input(USER, "audit-user", "audit-user-hint"),
+        input(ACTOR, "audit-actor", "audit-actor-hint"),
+        input(SINCE, "audit-since", "audit-day-hint"),
+        input(UNTIL, "audit-until", ""),
     ]
 }

@@ -34,7 +34,7 @@ impl MessageArg {
     /// Returns the argument's name in the message, and the key in the event's details.
     const fn keys(self) -> (&'static str, &'static str) {
         match self {
-            Self::User(detail) => ("person", detail),
+            Self::User(detail) => ("user", detail),
             Self::Group(detail) => ("group", detail),
             Self::Client(detail) => ("client", detail),
             Self::Role(detail) => ("role", detail),
@@ -112,7 +112,7 @@ pub(super) struct EventFormatter<'a, 'v> {
 impl EventFormatter<'_, '_> {
     /// Describes an event. `body` is `None` if the event's body was erased.
     pub(super) fn describe_event(&self, body: Option<&AuditEventBody<'_>>) -> Result<EventMessage, AbortError> {
-        let Some(body) = body else { return Ok(EventMessage::without_args("history-erased")) };
+        let Some(body) = body else { return Ok(EventMessage::without_args("audit-erased")) };
         let kind = body.changes.get("kind").and_then(Value::as_str);
         let is_match = |event: &str| match event.split_once(' ') {
             Some((name, only)) => name == body.what && Some(only) == kind,
@@ -126,24 +126,24 @@ impl EventFormatter<'_, '_> {
             }
         }
         let names = vec![("event", LinkedName::plain(&*body.what)), ("object", LinkedName::plain(&*body.object))];
-        Ok(EventMessage { message: "history-event", names })
+        Ok(EventMessage { message: "audit-event", names })
     }
 
     /// Describes an event's actor.
     pub(super) fn describe_actor(&self, body: Option<&AuditEventBody<'_>>) -> Result<EventMessage, AbortError> {
         let Some(AuditEventBody { actor: AuditActor { kind, id, job, .. }, .. }) = body else {
-            return Ok(EventMessage::without_args("history-by-unknown"));
+            return Ok(EventMessage::without_args("audit-by-unknown"));
         };
         let linked = |message, linked| EventMessage { message, names: vec![("name", linked)] };
         Ok(match kind.as_ref() {
-            "user" if **id == self.viewer.to_string() => EventMessage::without_args("history-by-you"),
-            "user" => linked("history-by", self.user_link(id)?),
-            "client" => linked("history-by", self.client_link(id)?),
-            "operator" => linked("history-by-operator", LinkedName::plain(&**id)),
-            "anonymous" => EventMessage::without_args("history-by-nobody"),
-            _ => job.strip_prefix("idm:").map_or(EventMessage::without_args("history-by-itself"), |id| {
-                linked("history-by", LinkedName::plain(id))
-            }),
+            "user" if **id == self.viewer.to_string() => EventMessage::without_args("audit-by-you"),
+            "user" => linked("audit-by", self.user_link(id)?),
+            "client" => linked("audit-by", self.client_link(id)?),
+            "operator" => linked("audit-by-operator", LinkedName::plain(&**id)),
+            "anonymous" => EventMessage::without_args("audit-by-anonymous"),
+            _ => job
+                .strip_prefix("idm:")
+                .map_or(EventMessage::without_args("audit-by-itself"), |id| linked("audit-by", LinkedName::plain(id))),
         })
     }
 
@@ -191,15 +191,15 @@ impl EventFormatter<'_, '_> {
     /// INDIGO IAM's two authority names.
     fn role_name(&self, role: &str) -> Result<LinkedName, AbortError> {
         let message = match role {
-            "administrator" | "ROLE_ADMIN" => "history-role-administrator",
-            "reader" | "ROLE_READER" => "history-role-reader",
-            "auditor" => "history-role-auditor",
-            "people-administrator" => "history-role-people",
-            "client-administrator" => "history-role-clients",
+            "administrator" | "ROLE_ADMIN" => "audit-role-administrator",
+            "reader" | "ROLE_READER" => "audit-role-reader",
+            "auditor" => "audit-role-auditor",
+            "people-administrator" => "audit-role-user-administrator",
+            "client-administrator" => "audit-role-clients",
             other => {
                 let Some(group) = other.strip_prefix("manager:") else { return Ok(LinkedName::plain(other)) };
                 let group = self.group_link(group)?;
-                return Ok(LinkedName::plain(self.lang.with("history-role-manager", "group", group.text)));
+                return Ok(LinkedName::plain(self.lang.with("audit-role-manager", "group", group.text)));
             }
         };
         Ok(LinkedName::plain(self.lang.text(message)))

@@ -28,12 +28,12 @@ const MAX_SCANS: usize = 10;
 
 /// The event categories: name prefix and the message key for the label.
 const KINDS: [(&str, &str); 6] = [
-    ("", "history-all"),
-    ("user.", "history-people"),
-    ("group.", "history-groups"),
-    ("client.", "history-applications"),
-    ("session.", "history-sessions"),
-    ("realm.", "history-settings"),
+    ("", "audit-all"),
+    ("user.", "audit-users"),
+    ("group.", "audit-groups"),
+    ("client.", "audit-applications"),
+    ("session.", "audit-sessions"),
+    ("realm.", "audit-settings"),
 ];
 
 #[derive(Template)]
@@ -101,8 +101,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let nothing = match next {
         _ if !rows.is_empty() || !filter.errors.is_empty() => None,
-        Some(_) => Some(lang.text("history-not-yet")),
-        None => Some(lang.text("history-nothing")),
+        Some(_) => Some(lang.text("audit-not-yet")),
+        None => Some(lang.text("audit-nothing")),
     };
     let kind = visitor.query_param(KIND);
     let paging = Pagination::from_cursor(call, next.map(|next| next.to_string()).as_deref());

@@ -6,18 +6,18 @@ use woad_identity::token::JwtProfile;
 pub(super) const fn scopes_for_profile(profile: JwtProfile) -> &'static [(&'static str, &'static str)] {
     match profile {
         // The `profile` scope also releases the groups.
-        JwtProfile::Iam => &[("profile", "applications-learns-name-groups"), ("email", "applications-learns-email")],
+        JwtProfile::Iam => &[("profile", "clients-learns-name-groups"), ("email", "clients-learns-email")],
         // Groups are always released.
-        JwtProfile::Kc => &[("profile", "applications-learns-name"), ("email", "applications-learns-email")],
+        JwtProfile::Kc => &[("profile", "clients-learns-name"), ("email", "clients-learns-email")],
         JwtProfile::Wlcg => &[
-            ("profile", "applications-learns-name"),
-            ("email", "applications-learns-email"),
-            ("wlcg.groups", "applications-learns-groups"),
+            ("profile", "clients-learns-name"),
+            ("email", "clients-learns-email"),
+            ("wlcg.groups", "clients-learns-groups"),
         ],
         JwtProfile::Aarc => &[
-            ("profile", "applications-learns-name"),
-            ("email", "applications-learns-email"),
-            ("entitlements", "applications-learns-groups"),
+            ("profile", "clients-learns-name"),
+            ("email", "clients-learns-email"),
+            ("entitlements", "clients-learns-groups"),
         ],
     }
 }

@@ -111,7 +111,7 @@ fn build_page(
         first: client_form_inputs.first,
         learns: learns.into_iter().map(input).collect(),
         more,
-        defaults: lang.with("applications-defaults", "span", lifetime),
+        defaults: lang.with("clients-defaults", "duration", lifetime),
         errors,
     })
 }
@@ -172,7 +172,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(created) => render_credentials(&visitor, &id, &created, secret).await,
         Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => {
             visitor
-                .redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("applications-made-before")))
+                .redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("clients-created-before")))
                 .await
         }
         Err(CreateClientError::Invalid(invalid)) => {
@@ -201,8 +201,8 @@ async fn render_credentials(
     let (next, shell) = next.await?;
     let credentials = ClientCredentialsPage {
         shell: PageLayout { outcome: Some(FlashMessage::success(next)), languages: Vec::new(), ..shell },
-        title: lang.text("applications-made-title"),
-        heading: message_with_text(lang, "applications-made", "name", name),
+        title: lang.text("clients-created-title"),
+        heading: message_with_text(lang, "clients-created", "name", name),
         id: id.to_string(),
         secret: created.with_secret.then_some(secret),
         issuer: realm.issuer.clone(),

@@ -119,8 +119,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let unused = ClientSecret::from_random(&visitor.page.random()?);
     let result = visitor.transact(|tx| client::create(tx, &visitor.page.call.realm, &new, &unused, &visitor.caller));
     let message_key = match result.await? {
-        Ok(_) => "applications-saml-made",
-        Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => "applications-made-before",
+        Ok(_) => "clients-saml-created",
+        Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => "clients-created-before",
         Err(CreateClientError::Invalid(invalid)) => {
             let field = all
                 .iter()

@@ -28,13 +28,13 @@ pub(super) async fn submit(
         let notice =
             DeletionNotice::read(&visitor, Permission::ManageClients, &[ReferenceTarget::Client(id.to_string())])
                 .await?;
-        let keys = ["applications-delete-title", "applications-delete-words", "applications-delete"];
+        let keys = ["clients-delete-title", "clients-delete-text", "clients-delete"];
         let mut prompt = impact.build_prompt(lang, &id, "/delete", keys);
         prompt.text.extend(notice.cascade.as_deref().map(plain));
         return visitor.render_confirmation(MenuSection::Applications, prompt).await;
     }
     let result = visitor.transact(|tx| client::delete(tx, visitor.realm(), &id, &visitor.caller)).await?;
     result.map_err(|_| not_found_error(&visitor))?;
-    let outcome = FlashMessage::success(lang.with("applications-deleted", "name", impact.name.as_str()));
+    let outcome = FlashMessage::success(lang.with("clients-deleted", "name", impact.name.as_str()));
     visitor.redirect_with_outcome(MenuSection::Applications.href(), outcome).await
 }

@@ -247,7 +247,7 @@ pub(super) async fn submit(
     });
     match result.await? {
         Ok(()) => {
-            visitor.redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("applications-saved"))).await
+            visitor.redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("clients-saved"))).await
         }
         Err(form_error) if form_error.not_found => Err(not_found_error(&visitor)),
         Err(form_error) => render(&visitor, &id, section, &form_error).await,

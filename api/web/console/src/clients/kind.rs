@@ -46,22 +46,22 @@ impl ClientKind {
     /// Returns a short label.
     pub(super) fn label(self, lang: Lang) -> String {
         lang.text(match self {
-            Self::Website => "applications-website",
-            Self::BrowserApp => "applications-page",
-            Self::NativeApp => "applications-program",
-            Self::Service => "applications-service",
-            Self::Saml => "applications-saml",
+            Self::Website => "clients-website",
+            Self::BrowserApp => "clients-page",
+            Self::NativeApp => "clients-program",
+            Self::Service => "clients-service",
+            Self::Saml => "clients-saml",
         })
     }
 
     /// Returns instructions for using the ID and secret of a new client.
     pub(super) fn next_step(self, lang: Lang, discovery: &str) -> String {
         let key = match self {
-            Self::Website => "applications-next-website",
-            Self::BrowserApp => "applications-next-page",
-            Self::NativeApp => "applications-next-program",
-            Self::Service => "applications-next-service",
-            Self::Saml => "applications-saml-made",
+            Self::Website => "clients-next-website",
+            Self::BrowserApp => "clients-next-page",
+            Self::NativeApp => "clients-next-program",
+            Self::Service => "clients-next-service",
+            Self::Saml => "clients-saml-created",
         };
         lang.with(key, "discovery", discovery)
     }

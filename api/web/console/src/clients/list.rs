@@ -105,9 +105,9 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         })
         .await?;
     let count = match &found {
-        Some(all) if !text.is_empty() => lang.with("applications-count-found", "count", all.len()),
+        Some(all) if !text.is_empty() => lang.with("clients-count-found", "count", all.len()),
         Some(all) => format_count(lang, client_filter, all.len()),
-        None => lang.text("applications-too-many"),
+        None => lang.text("clients-too-many"),
     };
     let mut all = found.unwrap_or_default();
     let any = !all.is_empty() || !text.is_empty() || client_filter != ClientFilter::All;
@@ -136,11 +136,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 /// Formats the result count ("12 applications are suspended") for screen reader users.
 fn format_count(lang: Lang, client_filter: ClientFilter, count: usize) -> String {
     let key = match client_filter {
-        ClientFilter::All => "applications-count",
-        ClientFilter::Suspended => "applications-count-suspended",
-        ClientFilter::Unused => "applications-count-unused",
-        ClientFilter::Registered => "applications-count-registered",
-        ClientFilter::Preapproved => "applications-count-approved",
+        ClientFilter::All => "clients-count",
+        ClientFilter::Suspended => "clients-count-suspended",
+        ClientFilter::Unused => "clients-count-unused",
+        ClientFilter::Registered => "clients-count-registered",
+        ClientFilter::Preapproved => "clients-count-approved",
     };
     lang.with(key, "count", count)
 }

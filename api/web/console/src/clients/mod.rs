@@ -136,8 +136,8 @@ async fn load_impact(visitor: &AuthenticatedRequest, id: &ClientId) -> Result<Cl
 /// Formats the number of a client's users as a sentence.
 fn format_user_count(lang: Lang, users: ClientUserCount) -> String {
     match users {
-        ClientUserCount::Some(count) => lang.with("applications-users", "count", count),
-        ClientUserCount::Many => lang.with("applications-users-many", "count", lang.format_number(MAX_COUNTED_USERS)),
+        ClientUserCount::Some(count) => lang.with("clients-users", "count", count),
+        ClientUserCount::Many => lang.with("clients-users-many", "count", lang.format_number(MAX_COUNTED_USERS)),
         ClientUserCount::Unknown => String::new(),
     }
 }

@@ -56,7 +56,7 @@ pub(super) async fn submit(
     if let Some(user) = by_id(REMOVE) {
         let result = visitor.transact(|tx| registration::remove_owner(tx, visitor.realm(), &id, user, &visitor.caller));
         result.await?.map_err(|_| not_found_error(&visitor))?;
-        let outcome = FlashMessage::success(lang.text("applications-owner-removed"));
+        let outcome = FlashMessage::success(lang.text("clients-owner-removed"));
         return visitor
             .redirect_with_outcome(&back, outcome.with_undo(action_url, &[(RESTORE, &user.to_string())]))
             .await;
@@ -73,18 +73,16 @@ pub(super) async fn submit(
     };
     let outcome = match visitor.transact(add).await? {
         Ok((user, name)) => {
-            let message = lang.with("applications-owner-added", "name", name);
+            let message = lang.with("clients-owner-added", "name", name);
             FlashMessage::success(message).with_undo(action_url, &[(REMOVE, &user.to_string())])
         }
         Err(OwnerError::ClientNotFound(_)) => return Err(not_found_error(&visitor)),
-        Err(OwnerError::UserNotFound) => FlashMessage::failure(lang.with("applications-owner-unknown", "text", text)),
-        Err(OwnerError::TooManyOwners) => {
-            FlashMessage::failure(lang.with("applications-owners-many", "count", MAX_OWNERS))
-        }
+        Err(OwnerError::UserNotFound) => FlashMessage::failure(lang.with("clients-owner-unknown", "text", text)),
+        Err(OwnerError::TooManyOwners) => FlashMessage::failure(lang.with("clients-owners-many", "count", MAX_OWNERS)),
         Err(OwnerError::TooManyClients) => {
-            FlashMessage::failure(lang.with("applications-owner-has-many", "count", MAX_CLIENTS_PER_USER))
+            FlashMessage::failure(lang.with("clients-owner-has-many", "count", MAX_CLIENTS_PER_USER))
         }
-        Err(OwnerError::UpgradeNotFinalised) => FlashMessage::failure(lang.text("applications-owners-early")),
+        Err(OwnerError::UpgradeNotFinalised) => FlashMessage::failure(lang.text("clients-owners-early")),
     };
     visitor.redirect_with_outcome(&back, outcome).await
 }

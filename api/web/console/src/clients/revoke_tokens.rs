@@ -21,12 +21,12 @@ pub(super) async fn submit(
     let (lang, id) = (visitor.lang(), path_client_id(&visitor, &path)?);
     let impact = load_impact(&visitor, &id).await?;
     if !visitor.has_confirmed(&impact.confirmation_token()) {
-        let keys = ["applications-end-tokens-title", "applications-end-tokens-words", "applications-end-tokens"];
+        let keys = ["clients-end-tokens-title", "clients-end-tokens-text", "clients-end-tokens"];
         let prompt = impact.build_prompt(lang, &id, "/end-tokens", keys);
         return visitor.render_confirmation(MenuSection::Applications, prompt).await;
     }
     let result = visitor.transact(|tx| client::revoke_tokens(tx, visitor.realm(), &id, &visitor.caller)).await?;
     result.map_err(|_| not_found_error(&visitor))?;
-    let outcome = FlashMessage::success(lang.with("applications-tokens-ended", "name", impact.name.as_str()));
+    let outcome = FlashMessage::success(lang.with("clients-tokens-ended", "name", impact.name.as_str()));
     visitor.redirect_with_outcome(&href(&id, ""), outcome).await
 }

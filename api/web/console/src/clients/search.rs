@@ -30,11 +30,11 @@ pub(crate) enum ClientFilter {
 
 impl ClientFilter {
     pub(super) const ALL: [(Self, &'static str, &'static str); 5] = [
-        (Self::All, "", "applications-all"),
-        (Self::Suspended, "suspended", "applications-only-suspended"),
-        (Self::Unused, "unused", "applications-only-unused"),
-        (Self::Registered, "registered", "applications-only-registered"),
-        (Self::Preapproved, "approved", "applications-only-approved"),
+        (Self::All, "", "clients-all"),
+        (Self::Suspended, "suspended", "clients-only-suspended"),
+        (Self::Unused, "unused", "clients-only-unused"),
+        (Self::Registered, "registered", "clients-only-registered"),
+        (Self::Preapproved, "approved", "clients-only-approved"),
     ];
 
     /// Parses the filter from its name in the query string.

@@ -48,14 +48,14 @@ pub(super) async fn submit(
     if !visitor.has_confirmed(&confirmation) {
         let leaked = FormInput {
             typed: InputKind::Checkbox,
-            hint: lang.text("applications-leaked-hint"),
-            ..FormInput::single_line(LEAKED, lang.text("applications-leaked"), "off")
+            hint: lang.text("clients-leaked-hint"),
+            ..FormInput::single_line(LEAKED, lang.text("clients-leaked"), "off")
         };
         let prompt = ConfirmationPrompt {
-            title: lang.with("applications-secret-title", "name", name.as_str()),
-            text: vec![plain(&lang.text("applications-secret-words"))],
+            title: lang.with("clients-secret-title", "name", name.as_str()),
+            text: vec![plain(&lang.text("clients-secret-text"))],
             inputs: vec![leaked],
-            submit: lang.text("applications-secret-submit"),
+            submit: lang.text("clients-secret-submit"),
             action: href(&id, "/secret"),
             sure: confirmation,
             back: href(&id, ""),
@@ -74,15 +74,15 @@ pub(super) async fn submit(
         Err(ClientOperationError::NotFound) => return Err(not_found_error(&visitor)),
         Err(ClientOperationError::Other(_)) => {
             return visitor
-                .redirect_with_outcome(&href(&id, ""), FlashMessage::failure(lang.text("applications-no-secret")))
+                .redirect_with_outcome(&href(&id, ""), FlashMessage::failure(lang.text("clients-no-secret")))
                 .await;
         }
     }
     let shell = visitor.read(|view| visitor.shell(view, MenuSection::Applications)).await?;
     let credentials = ClientCredentialsPage {
         shell: PageLayout { languages: Vec::new(), ..shell },
-        title: lang.text("applications-secret-new"),
-        heading: message_with_text(lang, "applications-secret-of", "name", &name),
+        title: lang.text("clients-secret-new"),
+        heading: message_with_text(lang, "clients-secret-of", "name", &name),
         id: id.to_string(),
         secret: Some(secret),
         issuer: visitor.page.call.realm.row.issuer.clone(),

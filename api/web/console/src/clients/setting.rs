@@ -111,8 +111,8 @@ impl ClientSetting {
     /// Returns the message key for a value that cannot be parsed.
     pub(super) const fn parse_error_key(&self) -> &'static str {
         match self.kind {
-            Number => "applications-wrong-number",
-            _ => "applications-wrong-span",
+            Number => "clients-wrong-number",
+            _ => "clients-wrong-span",
         }
     }
 
@@ -202,7 +202,7 @@ impl ClientSetting {
                 let mut all: Vec<InputChoice> = all.iter().map(choice).collect();
                 // Preserve a value that can only be set through the API.
                 if !all.iter().any(|choice| choice.value == value) {
-                    let label = if value.is_empty() { lang.text("applications-usual") } else { value.to_owned() };
+                    let label = if value.is_empty() { lang.text("clients-usual") } else { value.to_owned() };
                     all.push(InputChoice::new(value, label));
                 }
                 (InputKind::Select(all), 64)

@@ -26,9 +26,9 @@ pub(super) enum SettingsSection {
 impl SettingsSection {
     /// The sections linked from the general page, with their names in the query string.
     pub(super) const OTHERS: [(Self, &'static str, &'static str); 3] = [
-        (Self::Access, "access", "applications-part-access"),
-        (Self::Tokens, "tokens", "applications-part-tokens"),
-        (Self::Authentication, "proof", "applications-part-proof"),
+        (Self::Access, "access", "clients-part-access"),
+        (Self::Tokens, "tokens", "clients-part-tokens"),
+        (Self::Authentication, "proof", "clients-part-proof"),
     ];
 
     pub(super) fn from_name(name: &str) -> Self {
@@ -42,10 +42,10 @@ impl SettingsSection {
     /// Returns the message key for the section's heading.
     pub(super) const fn title(self) -> &'static str {
         match self {
-            Self::General => "applications-change",
-            Self::Access => "applications-part-access",
-            Self::Tokens => "applications-part-tokens",
-            Self::Authentication => "applications-part-proof",
+            Self::General => "clients-change",
+            Self::Access => "clients-part-access",
+            Self::Tokens => "clients-part-tokens",
+            Self::Authentication => "clients-part-proof",
         }
     }
 
@@ -125,39 +125,39 @@ pub(super) fn claim_settings(profile: JwtProfile) -> impl Iterator<Item = Client
 /// Returns the collapsed settings, which usually keep their defaults.
 pub(super) fn advanced_settings(can_preapprove: bool) -> Vec<ClientSetting> {
     let mut all = settings! {
-        Field("approved_for_everybody"), Checkbox, "applications-everybody", "applications-everybody-hint", can_be_preapproved;
-        Field("require_second_factor"), Checkbox, "applications-factor", "applications-factor-hint", has_interactive_grant;
-        Scope("offline_access"), Checkbox, "applications-stays", "applications-stays-hint", has_interactive_grant;
+        Field("approved_for_everybody"), Checkbox, "clients-all-users", "clients-all-users-hint", can_be_preapproved;
+        Field("require_second_factor"), Checkbox, "clients-factor", "clients-factor-hint", has_interactive_grant;
+        Scope("offline_access"), Checkbox, "clients-stays", "clients-stays-hint", has_interactive_grant;
         Field("contacts"), Lines, "client-form-contacts", "client-form-contacts-hint", has_interactive_grant;
         Field("client_uri"), Line("url"), "client-form-home", "client-form-home-hint", has_interactive_grant;
-        Field("policy_uri"), Line("url"), "applications-policy", "applications-policy-hint", has_interactive_grant;
-        Field("tos_uri"), Line("url"), "applications-terms", "applications-terms-hint", has_interactive_grant;
-        Field("post_logout_redirect_uris"), Urls, "applications-signed-out", "applications-signed-out-hint", uses_code_flow;
-        Field("backchannel_logout_uri"), Line("url"), "applications-told", "applications-told-hint", uses_code_flow;
-        Field("default_max_age"), Duration, "applications-max-age", "applications-max-age-hint", uses_code_flow;
+        Field("policy_uri"), Line("url"), "clients-policy", "clients-policy-hint", has_interactive_grant;
+        Field("tos_uri"), Line("url"), "clients-terms", "clients-terms-hint", has_interactive_grant;
+        Field("post_logout_redirect_uris"), Urls, "clients-signed-out", "clients-signed-out-hint", uses_code_flow;
+        Field("backchannel_logout_uri"), Line("url"), "clients-told", "clients-told-hint", uses_code_flow;
+        Field("default_max_age"), Duration, "clients-max-age", "clients-max-age-hint", uses_code_flow;
     };
     all.retain(|setting| can_preapprove || setting.of != Field("approved_for_everybody"));
     all
 }
 
 const NAME_IDS: &[(&str, &str)] = &[
-    ("", "applications-saml-asked"),
-    ("persistent", "applications-saml-persistent"),
-    ("transient", "applications-saml-transient"),
-    ("email", "applications-saml-email"),
-    ("username", "applications-saml-username"),
+    ("", "clients-saml-asked"),
+    ("persistent", "clients-saml-persistent"),
+    ("transient", "clients-saml-transient"),
+    ("email", "clients-saml-email"),
+    ("username", "clients-saml-username"),
 ];
 
 /// Returns the primary and collapsed settings of a SAML client.
 pub(super) fn saml_settings(profile: JwtProfile, can_preapprove: bool) -> (Vec<ClientSetting>, Vec<ClientSetting>) {
     let first = settings! {
         Field("client_name"), Line("text"), "client-form-name", "client-form-name-hint", always;
-        Field("saml_metadata"), Document, "applications-saml-metadata", "applications-saml-metadata-hint", always;
+        Field("saml_metadata"), Document, "clients-saml-metadata", "clients-saml-metadata-hint", always;
     };
     let saml_only = settings! {
-        Field("saml_name_id"), Select(NAME_IDS), "applications-saml-name", "applications-saml-name-hint", always;
-        Field("saml_attributes"), Lines, "applications-saml-attributes", "applications-saml-attributes-hint", always;
-        Field("saml_encrypt"), Checkbox, "applications-saml-encrypt", "applications-saml-encrypt-hint", always;
+        Field("saml_name_id"), Select(NAME_IDS), "clients-saml-name", "clients-saml-name-hint", always;
+        Field("saml_attributes"), Lines, "clients-saml-attributes", "clients-saml-attributes-hint", always;
+        Field("saml_encrypt"), Checkbox, "clients-saml-encrypt", "clients-saml-encrypt-hint", always;
     };
     let oidc_only = [Scope("offline_access"), Field("post_logout_redirect_uris"), Field("backchannel_logout_uri")];
     let common = advanced_settings(can_preapprove).into_iter().filter(|setting| !oidc_only.contains(&setting.of));
@@ -166,38 +166,32 @@ pub(super) fn saml_settings(profile: JwtProfile, can_preapprove: bool) -> (Vec<C
 
 /// Returns the setting for scopes other than those that release user information.
 pub(super) fn other_scopes_setting() -> ClientSetting {
-    ClientSetting {
-        of: OtherScopes,
-        kind: Lines,
-        label: "applications-scopes",
-        hint: "applications-scopes-hint",
-        counts: always,
-    }
+    ClientSetting { of: OtherScopes, kind: Lines, label: "clients-scopes", hint: "clients-scopes-hint", counts: always }
 }
 
 fn access_settings(is_administrator: bool) -> Vec<ClientSetting> {
     let grants = settings! {
-        SettingTarget::Grant(GrantType::AuthorizationCode), Checkbox, "applications-grant-code", "applications-grant-code-hint", always;
-        SettingTarget::Grant(GrantType::RefreshToken), Checkbox, "applications-grant-refresh", "applications-grant-refresh-hint", always;
-        SettingTarget::Grant(GrantType::DeviceCode), Checkbox, "applications-grant-device", "applications-grant-device-hint", always;
-        SettingTarget::Grant(GrantType::ClientCredentials), Checkbox, "applications-grant-itself", "applications-grant-itself-hint", is_confidential;
-        SettingTarget::Grant(GrantType::TokenExchange), Checkbox, "applications-grant-exchange", "applications-grant-exchange-hint", always;
-        SettingTarget::Grant(GrantType::Password), Checkbox, "applications-grant-password", "applications-grant-password-hint", always;
+        SettingTarget::Grant(GrantType::AuthorizationCode), Checkbox, "clients-grant-code", "clients-grant-code-hint", always;
+        SettingTarget::Grant(GrantType::RefreshToken), Checkbox, "clients-grant-refresh", "clients-grant-refresh-hint", always;
+        SettingTarget::Grant(GrantType::DeviceCode), Checkbox, "clients-grant-device", "clients-grant-device-hint", always;
+        SettingTarget::Grant(GrantType::ClientCredentials), Checkbox, "clients-grant-itself", "clients-grant-itself-hint", is_confidential;
+        SettingTarget::Grant(GrantType::TokenExchange), Checkbox, "clients-grant-exchange", "clients-grant-exchange-hint", always;
+        SettingTarget::Grant(GrantType::Password), Checkbox, "clients-grant-password", "clients-grant-password-hint", always;
     };
     let more = settings! {
-        Field("up_scoping_enabled"), Checkbox, "applications-up-scoping", "applications-up-scoping-hint",
+        Field("up_scoping_enabled"), Checkbox, "clients-up-scoping", "clients-up-scoping-hint",
             |client| client.allows_grant(GrantType::TokenExchange);
-        Field("allow_introspection"), Checkbox, "applications-introspection", "applications-introspection-hint", is_confidential;
-        Field("introspect_own_audience_only"), Checkbox, "applications-own-audience", "applications-own-audience-hint",
+        Field("allow_introspection"), Checkbox, "clients-introspection", "clients-introspection-hint", is_confidential;
+        Field("introspect_own_audience_only"), Checkbox, "clients-own-audience", "clients-own-audience-hint",
             |client| client.allow_introspection && is_confidential(client);
-        Field("requests_per_minute"), Number, "applications-rate", "applications-rate-hint", always;
-        Field("owner_scope"), Line("text"), "applications-owner-scope", "applications-owner-scope-hint",
+        Field("requests_per_minute"), Number, "clients-rate", "clients-rate-hint", always;
+        Field("owner_scope"), Line("text"), "clients-owner-scope", "clients-owner-scope-hint",
             |client| client.dynamically_registered || !client.owner_scope.is_empty();
-        Field("locked_fields"), Lines, "applications-locked-fields", "applications-locked-fields-hint",
+        Field("locked_fields"), Lines, "clients-locked-fields", "clients-locked-fields-hint",
             |client| !client.locked_fields.is_empty();
     };
     let roles = settings! {
-        Field("role_audiences"), Lines, "applications-role-audiences", "applications-role-audiences-hint", always;
+        Field("role_audiences"), Lines, "clients-role-audiences", "clients-role-audiences-hint", always;
     };
     let roles = roles.into_iter().filter(|_| is_administrator);
     [other_scopes_setting()].into_iter().chain(grants).chain(roles).chain(more).collect()
@@ -205,40 +199,40 @@ fn access_settings(is_administrator: bool) -> Vec<ClientSetting> {
 
 /// The signature algorithms that every realm supports.
 const SIGNATURES: &[(&str, &str)] =
-    &[("RS256", "applications-alg-rs"), ("ES256", "applications-alg-es"), ("PS256", "applications-alg-ps")];
+    &[("RS256", "clients-alg-rs"), ("ES256", "clients-alg-es"), ("PS256", "clients-alg-ps")];
 
 fn token_settings() -> Vec<ClientSetting> {
     settings! {
-        Field("access_token_validity_seconds"), Duration, "applications-access-life", "applications-access-life-hint", always;
-        Field("refresh_token_validity_seconds"), Duration, "applications-refresh-life", "applications-refresh-life-hint", uses_refresh_tokens;
-        Field("id_token_validity_seconds"), Duration, "applications-id-life", "applications-id-life-hint", has_interactive_grant;
-        Field("device_code_validity_seconds"), Duration, "applications-device-life", "applications-device-life-hint",
+        Field("access_token_validity_seconds"), Duration, "clients-access-life", "clients-access-life-hint", always;
+        Field("refresh_token_validity_seconds"), Duration, "clients-refresh-life", "clients-refresh-life-hint", uses_refresh_tokens;
+        Field("id_token_validity_seconds"), Duration, "clients-id-life", "clients-id-life-hint", has_interactive_grant;
+        Field("device_code_validity_seconds"), Duration, "clients-device-life", "clients-device-life-hint",
             |client| client.allows_grant(GrantType::DeviceCode);
-        Field("reuse_refresh_token"), Checkbox, "applications-reuse", "applications-reuse-hint",
+        Field("reuse_refresh_token"), Checkbox, "clients-reuse", "clients-reuse-hint",
             |client| uses_refresh_tokens(client) && is_confidential(client);
-        Field("clear_access_tokens_on_refresh"), Checkbox, "applications-clear", "applications-clear-hint", uses_refresh_tokens;
-        Field("rfc9068_access_tokens"), Checkbox, "applications-at-jwt", "applications-at-jwt-hint", always;
-        Field("require_auth_time"), Checkbox, "applications-auth-time", "applications-auth-time-hint", has_interactive_grant;
-        Field("id_token_signed_response_alg"), Select(SIGNATURES), "applications-alg", "applications-alg-hint", has_interactive_grant;
+        Field("clear_access_tokens_on_refresh"), Checkbox, "clients-clear", "clients-clear-hint", uses_refresh_tokens;
+        Field("rfc9068_access_tokens"), Checkbox, "clients-at-jwt", "clients-at-jwt-hint", always;
+        Field("require_auth_time"), Checkbox, "clients-auth-time", "clients-auth-time-hint", has_interactive_grant;
+        Field("id_token_signed_response_alg"), Select(SIGNATURES), "clients-alg", "clients-alg-hint", has_interactive_grant;
     }
 }
 
 /// A client with a secret may send it in the header or in the form, whichever of the two methods it is registered for.
 const METHODS: &[(&str, &str)] = &[
-    ("client_secret_basic", "applications-method-basic"),
-    ("client_secret_jwt", "applications-method-secret-jwt"),
-    ("private_key_jwt", "applications-method-key"),
-    ("none", "applications-method-none"),
+    ("client_secret_basic", "clients-method-basic"),
+    ("client_secret_jwt", "clients-method-secret-jwt"),
+    ("private_key_jwt", "clients-method-key"),
+    ("none", "clients-method-none"),
 ];
 
 fn authentication_settings() -> Vec<ClientSetting> {
     settings! {
-        Field("token_endpoint_auth_method"), Select(METHODS), "applications-method", "applications-method-hint", always;
-        Field("jwk"), Document, "applications-keys", "applications-keys-hint", always;
-        Field("jwks_uri"), Line("url"), "applications-keys-at", "applications-keys-at-hint", always;
-        Field("require_pushed_authorization_requests"), Checkbox, "applications-pushes", "applications-pushes-hint", uses_code_flow;
-        Field("require_signed_request_object"), Checkbox, "applications-signs", "applications-signs-hint", uses_code_flow;
-        Field("dpop_bound_access_tokens"), Checkbox, "applications-dpop", "applications-dpop-hint", always;
-        Field("tls_client_certificate_bound_access_tokens"), Checkbox, "applications-mtls", "applications-mtls-hint", always;
+        Field("token_endpoint_auth_method"), Select(METHODS), "clients-method", "clients-method-hint", always;
+        Field("jwk"), Document, "clients-keys", "clients-keys-hint", always;
+        Field("jwks_uri"), Line("url"), "clients-keys-at", "clients-keys-at-hint", always;
+        Field("require_pushed_authorization_requests"), Checkbox, "clients-pushes", "clients-pushes-hint", uses_code_flow;
+        Field("require_signed_request_object"), Checkbox, "clients-signs", "clients-signs-hint", uses_code_flow;
+        Field("dpop_bound_access_tokens"), Checkbox, "clients-dpop", "clients-dpop-hint", always;
+        Field("tls_client_certificate_bound_access_tokens"), Checkbox, "clients-mtls", "clients-mtls-hint", always;
     }
 }

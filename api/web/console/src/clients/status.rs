@@ -25,7 +25,7 @@ pub(super) async fn submit(
     let (active, action_url) = (visitor.form().has(ACTIVE), href(&id, "/status"));
     let impact = load_impact(&visitor, &id).await?;
     if !active && !visitor.has_confirmed(&impact.confirmation_token()) {
-        let keys = ["applications-suspend-title", "applications-suspend-words", "applications-suspend"];
+        let keys = ["clients-suspend-title", "clients-suspend-text", "clients-suspend"];
         let prompt = impact.build_prompt(lang, &id, "/status", keys);
         return visitor.render_confirmation(MenuSection::Applications, prompt).await;
     }
@@ -33,9 +33,9 @@ pub(super) async fn submit(
     result.map_err(|_| not_found_error(&visitor))?;
     let name = impact.name.as_str();
     let outcome = if active {
-        FlashMessage::success(lang.with("applications-resumed", "name", name))
+        FlashMessage::success(lang.with("clients-resumed", "name", name))
     } else {
-        FlashMessage::success(lang.with("applications-suspended-now", "name", name))
+        FlashMessage::success(lang.with("clients-suspended-now", "name", name))
             .with_undo(action_url, &[(ACTIVE, "true")])
     };
     visitor.redirect_with_outcome(&href(&id, ""), outcome).await

@@ -16,7 +16,7 @@ pub(super) fn summarise(lang: Lang, realm: &Realm, services: &Services, now: u64
     let nodes = lang.format(if answering == nodes { "overview-nodes" } else { "overview-nodes-some" }, &args);
     let backup = match saved_ms {
         Some(at) => {
-            lang.with("overview-backup", "span", time_format::format_duration(lang, now.saturating_sub(at) / 1000))
+            lang.with("overview-backup", "duration", time_format::format_duration(lang, now.saturating_sub(at) / 1000))
         }
         None => lang.text("overview-no-backup"),
     };

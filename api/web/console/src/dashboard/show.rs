@@ -92,7 +92,7 @@ fn format_relative_time(lang: Lang, now: u64, at: u64) -> String {
     if elapsed > RELATIVE_TIME_MS {
         time_format::format_date(lang, at).text
     } else {
-        lang.with("overview-ago", "span", time_format::format_duration(lang, elapsed / 1000))
+        lang.with("overview-ago", "duration", time_format::format_duration(lang, elapsed / 1000))
     }
 }
 

@@ -45,7 +45,7 @@ pub(super) fn pending_decisions(view: &View<'_>, visitor: &AuthenticatedRequest)
     let since = |count: usize, first: Option<u64>| {
         let mut args = FluentArgs::new();
         args.set("count", count);
-        args.set("span", time_format::format_duration(lang, now.saturating_sub(first.unwrap_or(now)) / 1000));
+        args.set("duration", time_format::format_duration(lang, now.saturating_sub(first.unwrap_or(now)) / 1000));
         lang.format("overview-waited", &args)
     };
     let mut tasks = Vec::new();
@@ -104,19 +104,19 @@ pub(super) fn administrator_tasks(
     }
     if outbox::is_email_stuck(view)? {
         let button = support::contact_href(&realm.row).map(|href| (href, lang.text("overview-ask")));
-        tasks.push(AdminTask { text: lang.text("overview-mail"), detail: lang.text("overview-mail-detail"), button });
+        tasks.push(AdminTask { text: lang.text("overview-email"), detail: lang.text("overview-email-detail"), button });
     }
     for source in woad_identity_sources::list_source_views(view, realm, &visitor.caller)? {
         let (href, detail) =
             (identity_sources::href(&source.id), identity_sources::format_warnings(lang, &source).join(" "));
         if !detail.is_empty() {
-            let message = lang.with("idm-needs-you", "name", source.name.as_str());
+            let message = lang.with("source-needs-you", "name", source.name.as_str());
             tasks.push(AdminTask::new(message, detail, &href, lang.text("overview-review")));
         }
     }
     let allows_registration = realm.row.settings()?.registration != RegistrationMode::Off;
     if allows_registration && aup::get(view, &realm.key)?.is_none() {
-        let (message, detail) = (lang.text("overview-rules"), lang.text("overview-rules-detail"));
+        let (message, detail) = (lang.text("overview-aup"), lang.text("overview-aup-detail"));
         tasks.push(AdminTask::new(message, detail, "/settings/rules", lang.text("overview-write")));
     }
     Ok(tasks)

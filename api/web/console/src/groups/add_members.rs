@@ -141,7 +141,7 @@ pub(super) async fn submit(
     let names = split_names(form.get(USERS).unwrap_or_default());
     let mut errors = FormErrors::empty();
     if names.is_empty() {
-        errors.push(USERS, lang.text("group-page-add-nobody"));
+        errors.push(USERS, lang.text("group-page-add-no-users"));
     }
     if names.len() > MAX_USERS {
         errors.push(USERS, lang.with("group-page-add-many", "count", MAX_USERS));

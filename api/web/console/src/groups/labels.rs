@@ -75,7 +75,7 @@ async fn render(
     };
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-labels-title", "group", context.row.name.as_str()),
-        text: vec![plain(&lang.text("group-page-labels-words"))],
+        text: vec![plain(&lang.text("group-page-labels-text"))],
         inputs: vec![labels],
         errors,
         submit: lang.text("group-page-save"),

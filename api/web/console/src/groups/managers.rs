@@ -68,7 +68,7 @@ fn holder_name(
     Ok(match holder {
         RoleHolder::User(id) => reader.user(id)?.map(|user| display_name(&user.row)),
         RoleHolder::Group(id) => {
-            reader.full_name(id)?.map(|group| visitor.lang().with("group-page-everybody-in", "group", group))
+            reader.full_name(id)?.map(|group| visitor.lang().with("group-page-all-members", "group", group))
         }
     })
 }
@@ -109,7 +109,7 @@ async fn render(
     };
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-manager-title", "group", context.row.name.as_str()),
-        text: vec![plain(&lang.text("group-page-manager-words"))],
+        text: vec![plain(&lang.text("group-page-manager-text"))],
         inputs: [user_input.with_submitted(visitor.form())].into_iter().chain(choice).collect(),
         errors,
         submit: lang.text("group-page-manager-submit"),
@@ -166,7 +166,7 @@ fn error_message(lang: Lang, error: RoleError, name: &str) -> String {
         | RoleError::TooManyGroupRoles
         | RoleError::TooManyManagerGrants
         | RoleError::Manager(_) => lang.text("group-page-manager-many"),
-        RoleError::ExtendsOwnRole => lang.text("refused-own-role"),
+        RoleError::ExtendsOwnRole => lang.text("denied-own-role"),
         RoleError::UpgradeNotFinalised => lang.text("groups-too-early"),
         RoleError::HeldPermanently => lang.with("group-page-manager-is", "name", name),
         RoleError::NotHeld | RoleError::HeldThroughGroup(_) => lang.with("group-page-manager-is-not", "name", name),

@@ -99,7 +99,7 @@ impl SkipReason {
             Self::OutlastsParent => lang.with("group-page-not-longer", "name", name),
             Self::AlreadyExpired => lang.with("group-page-not-over", "name", name),
             Self::TooManyGroups => lang.with("group-page-not-many", "name", name),
-            Self::ManagedBySource => lang.with("idm-membership", "name", name),
+            Self::ManagedBySource => lang.with("source-membership", "name", name),
             Self::Outranked => lang.with("group-page-not-outranked", "name", name),
         }
     }
@@ -327,7 +327,7 @@ pub(super) async fn submit(
     let selected = form.parameters().iter().filter_map(|(name, _)| UserId::parse(name.strip_prefix(USER_PREFIX)?).ok());
     let selected: Vec<UserId> = selected.take(PAGE_SIZE).collect();
     if selected.is_empty() {
-        return detail::render(&visitor, &context, GroupFormErrors::general(lang.text("group-page-nobody"))).await;
+        return detail::render(&visitor, &context, GroupFormErrors::general(lang.text("group-page-no-users"))).await;
     }
     let (action, changed, unchanged) = match action {
         "remove" => {

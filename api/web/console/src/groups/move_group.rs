@@ -41,7 +41,7 @@ async fn render(
     };
     let prompt = ConfirmationPrompt {
         title: lang.with("group-page-move-title", "group", context.row.name.as_str()),
-        text: vec![plain(&lang.text("group-page-move-words"))],
+        text: vec![plain(&lang.text("group-page-move-text"))],
         inputs: picker::build_inputs(visitor, parent, &GroupScope::All).await?,
         errors,
         submit: lang.text("group-page-move"),

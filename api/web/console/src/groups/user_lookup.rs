@@ -77,6 +77,6 @@ pub(super) fn candidate_input(lang: Lang, id: &str, text: &str, users: &[StoredR
     let choices = users.iter().map(choice).collect();
     FormInput {
         typed: InputKind::Radio(choices),
-        ..FormInput::single_line(id, lang.with("group-page-whom", "text", text), "off")
+        ..FormInput::single_line(id, lang.with("group-page-subject", "text", text), "off")
     }
 }

@@ -38,7 +38,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let template = visitor.read(|view| {
         let shell = visitor.shell(view, MenuSection::Home)?;
         if other_tab {
-            let (heading, message) = (lang.text("home-tab"), lang.text("home-tab-words"));
+            let (heading, message) = (lang.text("home-tab"), lang.text("home-tab-text"));
             let paging = Pagination::from_cursor(call, None);
             return Ok(HomePage { shell, heading, text: message, needs: Vec::new(), links: Vec::new(), paging });
         }
@@ -46,7 +46,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         let found = clients::list_links(reader, visitor.user_id(), after.as_ref())?;
         let tasks = if after.is_none() { tasks::list(&visitor, view)? } else { Vec::new() };
         let (heading, message) = match (tasks.len(), found.all.is_empty()) {
-            (0, true) => (lang.text("home-nothing"), lang.text("home-nothing-words")),
+            (0, true) => (lang.text("home-nothing"), lang.text("home-nothing-text")),
             (0, false) => (lang.text("home-where"), String::new()),
             (count, _) => (lang.with("overview-title", "count", count), String::new()),
         };

@@ -41,24 +41,24 @@ pub(super) fn list(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<Ve
     let unsigned = terms.is_some_and(|terms| aup::signed_ms(user).is_none_or(|at| !terms.is_current_version(at)));
     if let Some(stop) = terms.and_then(|terms| terms.blocked_from_ms(user)).filter(|stop| unsigned || *stop <= soon) {
         let message = if stop <= view.now().0 {
-            lang.text("home-rules-now")
+            lang.text("home-aup-now")
         } else {
-            lang.with("home-rules-words", "day", format_last_day(lang, stop))
+            lang.with("home-aup-text", "day", format_last_day(lang, stop))
         };
-        all.push(UserTask::new(lang.text("home-rules"), message, ("/rules", lang.text("home-rules-go"))));
+        all.push(UserTask::new(lang.text("home-aup"), message, ("/rules", lang.text("home-aup-go"))));
     }
     if user.end_time_ms != 0 && user.end_time_ms <= soon {
         let support_link = support::contact_href(&realm.row).map(|href| (href, lang.text("home-end-go")));
         let title = lang.with("home-end", "day", format_last_day(lang, user.end_time_ms));
-        all.push(UserTask { title, text: lang.text("home-end-words"), next: support_link });
+        all.push(UserTask { title, text: lang.text("home-end-text"), next: support_link });
     }
     all.extend(expiring_memberships_task(visitor, reader, soon)?);
     let PendingCounts { registrations, group_requests, claims, .. } =
         PendingCounts::count(view, realm, &visitor.caller)?;
     for (count, key, message, href, button) in [
-        (registrations, "home-registrations", "home-registrations-words", "/requests", "home-registrations-go"),
-        (group_requests, "home-requests", "home-requests-words", "/requests/groups", "home-requests-go"),
-        (claims, "home-invitations", "home-invitations-words", "/requests/invitations", "home-invitations-go"),
+        (registrations, "home-registrations", "home-registrations-text", "/requests", "home-registrations-go"),
+        (group_requests, "home-requests", "home-requests-text", "/requests/groups", "home-requests-go"),
+        (claims, "home-invitations", "home-invitations-text", "/requests/invitations", "home-invitations-go"),
     ] {
         if count > 0 {
             all.push(UserTask::new(lang.with(key, "count", count), lang.text(message), (href, lang.text(button))));
@@ -92,9 +92,9 @@ fn expiring_memberships_task(
     let Some((first, group)) = listed.first() else { return Ok(None) };
     let day = format_last_day(lang, *first);
     let (title, message) = if listed.len() == 1 {
-        (lang.with("home-membership", "group", group.as_str()), lang.with("home-membership-words", "day", day))
+        (lang.with("home-membership", "group", group.as_str()), lang.with("home-membership-text", "day", day))
     } else {
-        (lang.with("home-memberships", "count", listed.len()), lang.with("home-memberships-words", "day", day))
+        (lang.with("home-memberships", "count", listed.len()), lang.with("home-memberships-text", "day", day))
     };
     Ok(Some(UserTask::new(title, message, ("/account/groups", lang.text("home-membership-go")))))
 }

@@ -61,9 +61,9 @@ async fn request_sync(
     let requested =
         visitor.transact(|tx| sync_runs::request_sync(tx, (visitor.realm(), id), options, &visitor.caller)).await?;
     Ok(if requested.is_ok() {
-        FlashMessage::success(visitor.lang().text("idm-reading"))
+        FlashMessage::success(visitor.lang().text("source-reading"))
     } else {
-        FlashMessage::failure(visitor.lang().text("idm-off"))
+        FlashMessage::failure(visitor.lang().text("source-off"))
     })
 }
 
@@ -81,8 +81,11 @@ pub(super) async fn submit(
         "dry-run" => request_sync(&visitor, &id, (true, 0)).await?,
         "agree" if visitor.has_confirmed(&waiting.to_string()) => request_sync(&visitor, &id, (false, waiting)).await?,
         "agree" => {
-            let texts =
-                [lang.with("idm-agree-title", "count", waiting), lang.text("idm-agree-words"), lang.text("idm-agree")];
+            let texts = [
+                lang.with("source-agree-title", "count", waiting),
+                lang.text("source-agree-text"),
+                lang.text("source-agree"),
+            ];
             return confirm(&visitor, &source, texts, &waiting.to_string()).await;
         }
         "preview" => {
@@ -104,29 +107,29 @@ pub(super) async fn submit(
                 let action_result = ActionOutput { key: Some(key.reveal().to_owned()), ..ActionOutput::default() };
                 return render(&visitor, load_source(&visitor, &path).await?.1, action_result).await;
             }
-            FlashMessage::failure(lang.text("idm-key-not-made"))
+            FlashMessage::failure(lang.text("source-key-not-created"))
         }
         "remove-key" if visitor.has_confirmed(field_value(KEY)) => {
             // Removing a key that no longer exists counts as success.
             let _ = visitor.transact(|tx| scim_keys::remove(tx, source_key, field_value(KEY), caller)).await?;
-            FlashMessage::success(lang.text("idm-key-removed"))
+            FlashMessage::success(lang.text("source-key-removed"))
         }
         "remove-key" => {
             let texts = [
-                lang.with("idm-key-remove-title", "key", field_value(KEY)),
-                lang.text("idm-key-remove-words"),
-                lang.text("idm-key-remove"),
+                lang.with("source-key-remove-title", "key", field_value(KEY)),
+                lang.text("source-key-remove-text"),
+                lang.text("source-key-remove"),
             ];
             return confirm(&visitor, &source, texts, field_value(KEY)).await;
         }
         "delete" if visitor.has_confirmed(id.as_str()) => {
             match visitor.transact(|tx| woad_identity_sources::delete(tx, source_key, caller)).await? {
-                Err(SourceChangeError::HasUsers) => FlashMessage::failure(lang.text("idm-has-people")),
+                Err(SourceChangeError::HasUsers) => FlashMessage::failure(lang.text("source-has-users")),
                 _ => {
                     return visitor
                         .redirect_with_outcome(
                             LIST_PATH,
-                            FlashMessage::success(lang.with("idm-deleted", "name", source.name.as_str())),
+                            FlashMessage::success(lang.with("source-deleted", "name", source.name.as_str())),
                         )
                         .await;
                 }
@@ -140,9 +143,9 @@ pub(super) async fn submit(
             )
             .await?;
             let texts = [
-                lang.with("idm-delete-title", "name", source.name.as_str()),
-                [lang.text("idm-delete-words")].into_iter().chain(notice.cascade).collect::<Vec<_>>().join(" "),
-                lang.text("idm-delete"),
+                lang.with("source-delete-title", "name", source.name.as_str()),
+                [lang.text("source-delete-text")].into_iter().chain(notice.cascade).collect::<Vec<_>>().join(" "),
+                lang.text("source-delete"),
             ];
             return confirm(&visitor, &source, texts, id.as_str()).await;
         }

@@ -82,7 +82,7 @@ impl SourceFormView {
         values.extend(preset.display_name().map(|name| (setting::NAME.name, name.to_owned())));
         let issuer = &visitor.page.call.realm.row.issuer;
         Some(Self {
-            title: visitor.lang().with("idm-connect-one", "name", preset.title),
+            title: visitor.lang().with("source-connect-one", "name", preset.title),
             action: format!("{LIST_PATH}/new"),
             back: LIST_PATH.to_owned(),
             hidden: (PRESET, preset.id.to_owned()),
@@ -100,7 +100,7 @@ impl SourceFormView {
         // A rejected form keeps the revision on which it was based.
         let revision = visitor.form().get(REVISION).map_or_else(|| source.revision.to_string(), str::to_owned);
         Self {
-            title: visitor.lang().with("idm-change-one", "name", source.name.as_str()),
+            title: visitor.lang().with("source-change-one", "name", source.name.as_str()),
             action: format!("{}/change", href(&source.id)),
             back: href(&source.id),
             hidden: (REVISION, revision),
@@ -124,10 +124,10 @@ impl SourceFormView {
         let (shell, lang, empty) = (shell.await?, visitor.lang(), Form::default());
         let form = if visitor.form().has("by") { visitor.form() } else { &empty };
         let id = FormInput {
-            hint: lang.text("idm-id-hint"),
+            hint: lang.text("source-id-hint"),
             max: 32,
             typed: InputKind::SingleLine("url"),
-            ..FormInput::single_line(ID, lang.text("idm-id"), "off")
+            ..FormInput::single_line(ID, lang.text("source-id"), "off")
         };
         let optional = [
             setting::NAME,
@@ -164,14 +164,14 @@ impl SourceFormView {
             by: visitor.user_id().to_string(),
             shell: PageLayout { failed, ..shell },
             inputs,
-            folds: ["idm-connection", "idm-its-people", "idm-its-groups"]
+            folds: ["source-connection", "source-its-users", "source-its-groups"]
                 .map(fold)
                 .into_iter()
                 .filter(|fold| !fold.1.is_empty())
                 .collect(),
             untested: FormInput {
                 typed: InputKind::Checkbox,
-                ..FormInput::single_line(UNTESTED, lang.text("idm-untested"), "off")
+                ..FormInput::single_line(UNTESTED, lang.text("source-untested"), "off")
             },
             sheet: self,
             form_errors,
@@ -205,14 +205,14 @@ impl SourceFormView {
         let form_errors = match result {
             Ok(()) => {
                 return visitor
-                    .redirect_with_outcome(&href(id.as_str()), FlashMessage::success(lang.text("idm-saved")))
+                    .redirect_with_outcome(&href(id.as_str()), FlashMessage::success(lang.text("source-saved")))
                     .await;
             }
             Err(ConnectionTestError::InvalidSettings(SourceChangeError::AlreadyExists)) => {
-                field_error(ID.to_owned(), lang.text("idm-id-taken"))
+                field_error(ID.to_owned(), lang.text("source-id-taken"))
             }
             Err(ConnectionTestError::InvalidSettings(SourceChangeError::RevisionMismatch)) => {
-                general_error("idm-changed", String::new())
+                general_error("source-changed", String::new())
             }
             Err(ConnectionTestError::InvalidSettings(SourceChangeError::InvalidSetting(invalid))) => {
                 let field = SETTINGS
@@ -224,8 +224,8 @@ impl SourceFormView {
                     format!("{}: {}", fields::setting_text(lang, "idm-set-", invalid.setting), invalid.reason),
                 )
             }
-            Err(ConnectionTestError::Failed(reason)) => general_error("idm-test-failed", reason),
-            Err(other) => general_error("idm-not-saved", other.to_string()),
+            Err(ConnectionTestError::Failed(reason)) => general_error("source-test-failed", reason),
+            Err(other) => general_error("source-not-saved", other.to_string()),
         };
         self.render(visitor, form_errors).await
     }
@@ -266,7 +266,10 @@ pub(super) async fn create(services: Services, call: UploadCall) -> Result<Respo
         return form_view
             .render(
                 &visitor,
-                SourceFormErrors { error: None, errors: FormErrors::single(ID, visitor.lang().text("idm-id-wrong")) },
+                SourceFormErrors {
+                    error: None,
+                    errors: FormErrors::single(ID, visitor.lang().text("source-id-wrong")),
+                },
             )
             .await;
     };

@@ -44,13 +44,13 @@ pub(crate) fn href(id: &str) -> String {
 pub(crate) fn format_warnings(lang: Lang, source: &SourceView) -> Vec<String> {
     let with_day = |key, ms| lang.with(key, "day", time_format::format_date(lang, ms).text);
     let describe = |warning: &SourceWarning| match *warning {
-        SourceWarning::SecretEnds { ends_ms } => with_day("idm-secret-ends", ends_ms.saturating_sub(1)),
-        SourceWarning::CertificateEnds { ends_ms } => with_day("idm-certificate-ends", ends_ms),
-        SourceWarning::KeyEnds { ends_ms } => with_day("idm-key-ends", ends_ms),
-        SourceWarning::NoKey => lang.text("idm-no-key"),
-        SourceWarning::Waiting { people: users } => lang.with("idm-waiting", "count", users),
-        SourceWarning::SyncFailed => lang.text("idm-sync-failed"),
-        SourceWarning::MetadataFailed => lang.text("idm-metadata-failed"),
+        SourceWarning::SecretEnds { ends_ms } => with_day("source-secret-ends", ends_ms.saturating_sub(1)),
+        SourceWarning::CertificateEnds { ends_ms } => with_day("source-certificate-ends", ends_ms),
+        SourceWarning::KeyEnds { ends_ms } => with_day("source-key-ends", ends_ms),
+        SourceWarning::NoKey => lang.text("source-no-key"),
+        SourceWarning::Waiting { people: users } => lang.with("source-waiting", "count", users),
+        SourceWarning::SyncFailed => lang.text("source-sync-failed"),
+        SourceWarning::MetadataFailed => lang.text("source-metadata-failed"),
     };
     source.attention.iter().map(describe).collect()
 }
@@ -74,8 +74,8 @@ fn request_context(visitor: &AuthenticatedRequest) -> SourceRequestContext<'_> {
 /// Returns the display name of a kind of identity source.
 fn kind_label(lang: Lang, name: &str) -> String {
     match name {
-        "ldap" => lang.text("idm-kind-directory"),
-        "endpoint" => lang.text("idm-kind-endpoint"),
+        "ldap" => lang.text("source-kind-directory"),
+        "endpoint" => lang.text("source-kind-endpoint"),
         "oidc" => "OpenID Connect".to_owned(),
         "oauth2" => "OAuth 2".to_owned(),
         other => other.to_uppercase(),

@@ -54,43 +54,44 @@ struct SourcePage {
 fn summarise_metadata_load(lang: Lang, report: &SyncReport, feeds: &[MetadataFeed]) -> (String, Vec<(String, String)>) {
     let number = |count: u64| lang.format_number(usize::try_from(count).unwrap_or(usize::MAX));
     let counts = [
-        ("idm-count-institutes", report.read),
-        ("idm-count-added", report.created),
-        ("idm-count-changed", report.changed),
-        ("idm-count-removed", report.removed),
-        ("idm-count-left-out", report.left_out),
+        ("source-count-idps", report.read),
+        ("source-count-added", report.created),
+        ("source-count-changed", report.changed),
+        ("source-count-removed", report.removed),
+        ("source-count-left-out", report.left_out),
     ];
     let counts =
         counts.into_iter().filter(|(_, count)| *count != 0).map(|(key, count)| (lang.text(key), number(count)));
     let ends = feeds.iter().filter(|feed| feed.valid_until_ms != 0).map(|feed| {
         (
             feed.url.clone(),
-            lang.with("idm-feed-until", "time", time_format::format_date_time(lang, feed.valid_until_ms).text),
+            lang.with("source-feed-until", "time", time_format::format_date_time(lang, feed.valid_until_ms).text),
         )
     });
-    let key = if report.dry_run { "idm-last-dry-run" } else { "idm-last-change" };
+    let key = if report.dry_run { "source-last-dry-run" } else { "source-last-change" };
     (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).text), counts.chain(ends).collect())
 }
 
 fn summarise_sync(lang: Lang, report: &SyncReport) -> (String, Vec<(String, String)>) {
-    let key = if report.dry_run { "idm-last-dry-run" } else { "idm-last-read" };
+    let key = if report.dry_run { "source-last-dry-run" } else { "source-last-read" };
     let counts = [
-        ("idm-count-read", report.read),
-        ("idm-count-created", report.created),
-        ("idm-count-changed", report.changed),
-        ("idm-count-moved", report.moved),
-        ("idm-count-suspended", report.suspended),
-        ("idm-count-left-out", report.left_out),
-        ("idm-count-waiting", report.waiting),
+        ("source-count-read", report.read),
+        ("source-count-created", report.created),
+        ("source-count-changed", report.changed),
+        ("source-count-moved", report.moved),
+        ("source-count-suspended", report.suspended),
+        ("source-count-left-out", report.left_out),
+        ("source-count-waiting", report.waiting),
     ];
-    let counts = counts.into_iter().filter(|(key, count)| *count != 0 || *key == "idm-count-read");
+    let counts = counts.into_iter().filter(|(key, count)| *count != 0 || *key == "source-count-read");
     let counts =
         counts.map(|(key, count)| (lang.text(key), lang.format_number(usize::try_from(count).unwrap_or(usize::MAX))));
     (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).text), counts.collect())
 }
 
 fn describe_key(lang: Lang, key: &ScimKeyView) -> (String, String) {
-    let days = [("idm-key-made", key.created_ms), ("idm-key-used", key.used_ms), ("idm-key-until", key.ends_ms)];
+    let days =
+        [("source-key-created", key.created_ms), ("source-key-used", key.used_ms), ("source-key-until", key.ends_ms)];
     let days = days
         .into_iter()
         .filter(|(_, ms)| *ms != 0)
@@ -102,7 +103,7 @@ fn account_comparison(lang: Lang, preview: &MappingPreview) -> Vec<[String; 3]> 
     let parts = |account: &AccountSnapshot| {
         let attributes: Vec<String> =
             account.attributes.iter().map(|(name, value)| format!("{name}={value}")).collect();
-        let status = lang.text(if account.active { "idm-active" } else { "idm-count-suspended" });
+        let status = lang.text(if account.active { "source-active" } else { "source-count-suspended" });
         [
             account.user_name.clone(),
             account.name.clone(),
@@ -114,7 +115,8 @@ fn account_comparison(lang: Lang, preview: &MappingPreview) -> Vec<[String; 3]> 
     };
     let [before, after] =
         [&preview.before, &preview.after].map(|account| account.as_ref().map(parts).unwrap_or_default());
-    let names = ["account-user-name", "idm-name", "account-email", "idm-status", "idm-attributes", "menu-groups"];
+    let names =
+        ["account-user-name", "source-name", "account-email", "source-status", "source-attributes", "menu-groups"];
     let rows = names
         .into_iter()
         .zip(before.into_iter().zip(after))
@@ -146,10 +148,10 @@ pub(super) async fn render(
         setting::GROUP_PARENT,
     ];
     let base_facts = [
-        ("idm-id", Some(&source.id)),
-        ("idm-redirect-uri", source.redirect_uri.as_ref().filter(|_| source.metadata_url.is_none())),
-        ("idm-metadata-url", source.metadata_url.as_ref()),
-        ("idm-scim-url", source.scim_url.as_ref()),
+        ("source-id", Some(&source.id)),
+        ("source-redirect-uri", source.redirect_uri.as_ref().filter(|_| source.metadata_url.is_none())),
+        ("source-metadata-url", source.metadata_url.as_ref()),
+        ("source-scim-url", source.scim_url.as_ref()),
     ];
     let base_facts = base_facts.into_iter().filter_map(|(key, value)| Some((lang.text(key), value?.clone())));
     let template = SourcePage {

@@ -92,7 +92,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }
         RegisterOutcome::AlreadyCreated => {
             visitor
-                .redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-made-before")))
+                .redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-created-before")))
                 .await
         }
         RegisterOutcome::Rejected(error) => {
@@ -152,8 +152,8 @@ async fn render_credentials(
         .then(|| FlashMessage::failure(lang.with("own-applications-left-out", "scopes", dropped_scopes.to_string())));
     let template = ClientCredentialsPage {
         shell: PageLayout { outcome: warning, languages: Vec::new(), ..shell },
-        title: lang.with("own-applications-made", "name", name),
-        heading: message_with_text(lang, "own-applications-made", "name", name),
+        title: lang.with("own-applications-created", "name", name),
+        heading: message_with_text(lang, "own-applications-created", "name", name),
         id: id.to_string(),
         secret: registered.with_secret.then_some(secret),
         issuer: visitor.page.call.realm.row.issuer.clone(),

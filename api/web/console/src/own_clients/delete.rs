@@ -59,7 +59,7 @@ pub(super) async fn submit(
     if !visitor.has_confirmed(&confirmation) {
         let prompt = ConfirmationPrompt {
             title: lang.with("own-applications-delete-title", "name", name),
-            text: vec![plain(&message), message_with_text(lang, "own-applications-delete-words", "name", name)],
+            text: vec![plain(&message), message_with_text(lang, "own-applications-delete-text", "name", name)],
             submit: lang.text("own-applications-delete"),
             action: format!("{}/delete", href(&id)),
             sure: confirmation,

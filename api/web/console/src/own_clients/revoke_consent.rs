@@ -28,7 +28,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     // On a repeated submission the access is already revoked, which counts as success.
     let Some(access) = access.await? else {
         return visitor
-            .redirect_with_outcome(PATH, FlashMessage::success(lang.text("own-applications-withdrawn-all")))
+            .redirect_with_outcome(PATH, FlashMessage::success(lang.text("own-applications-revoked-all")))
             .await;
     };
     let name = client_summary::display_name(&access.client);
@@ -37,14 +37,14 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let organisation = organisation_name(&visitor.page.call.realm);
         let later = if access.client.row.approved_for_everybody {
             let (name, organisation) = (("name", name), ("organisation", organisation.as_str()));
-            message_with_two_texts(lang, "own-applications-withdraw-vouched", name, organisation)
+            message_with_two_texts(lang, "own-applications-revoke-vouched", name, organisation)
         } else {
-            message_with_text(lang, "own-applications-withdraw-later", "name", name)
+            message_with_text(lang, "own-applications-revoke-later", "name", name)
         };
         let prompt = ConfirmationPrompt {
-            title: lang.with("own-applications-withdraw-title", "name", name),
-            text: vec![message_with_text(lang, "own-applications-withdraw-now", "name", name), later],
-            submit: lang.text("own-applications-withdraw"),
+            title: lang.with("own-applications-revoke-title", "name", name),
+            text: vec![message_with_text(lang, "own-applications-revoke-now", "name", name), later],
+            submit: lang.text("own-applications-revoke"),
             action: "/account/applications/withdraw".to_owned(),
             fields: vec![("client".to_owned(), id.to_string())],
             sure: confirmation,
@@ -56,6 +56,6 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let _already_gone =
         visitor.transact(|tx| consent::revoke(tx, visitor.realm(), user_id, &id, &visitor.caller)).await?;
     visitor
-        .redirect_with_outcome(PATH, FlashMessage::success(lang.with("own-applications-withdrawn", "name", name)))
+        .redirect_with_outcome(PATH, FlashMessage::success(lang.with("own-applications-revoked", "name", name)))
         .await
 }

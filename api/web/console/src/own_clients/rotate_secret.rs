@@ -47,8 +47,8 @@ pub(super) async fn submit(
     let shell = visitor.read(|view| visitor.shell(view, MenuSection::OwnApplications)).await?;
     let template = ClientCredentialsPage {
         shell: PageLayout { languages: Vec::new(), ..shell },
-        title: lang.with("own-applications-secret-made", "name", client.client_name.as_str()),
-        heading: message_with_text(lang, "own-applications-secret-made", "name", &client.client_name),
+        title: lang.with("own-applications-secret-created", "name", client.client_name.as_str()),
+        heading: message_with_text(lang, "own-applications-secret-created", "name", &client.client_name),
         id: id.to_string(),
         secret: Some(secret),
         issuer: visitor.page.call.realm.row.issuer.clone(),
@@ -66,7 +66,7 @@ async fn confirm(visitor: &AuthenticatedRequest, path: &IdPath) -> Result<Respon
     let name = client_summary::display_name(&client);
     let prompt = ConfirmationPrompt {
         title: lang.with("own-applications-secret-title", "name", name),
-        text: vec![message_with_text(lang, "own-applications-secret-words", "name", name)],
+        text: vec![message_with_text(lang, "own-applications-secret-text", "name", name)],
         submit: lang.text("own-applications-secret-submit"),
         action: format!("{}/secret", href(&id)),
         sure: confirmation_token(&client.row),

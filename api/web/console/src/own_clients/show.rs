@@ -85,7 +85,7 @@ impl AuthorizedClientRow {
             since: time_format::format_date(lang, access.since_ms),
             until: access.until_ms.map(|until| time_format::format_date_time(lang, until)),
             note: note.map(|key| lang.text(key)),
-            withdraw: lang.with("own-applications-withdraw-name", "name", name.as_str()),
+            withdraw: lang.with("own-applications-revoke-name", "name", name.as_str()),
             name,
         })
     }

@@ -36,20 +36,20 @@ pub(crate) async fn transact<T: Send>(
 /// short introduction.
 pub(crate) fn error_message(lang: Lang, error: &DomainError) -> String {
     let key = match error.code {
-        "no-such-user" => "refused-no-user",
-        "no-such-group" => "refused-no-group",
-        "no-such-client" => "refused-no-client",
-        "no-such-role" => "refused-no-role",
-        "no-such-identity-manager" => "refused-no-manager",
+        "no-such-user" => "denied-no-user",
+        "no-such-group" => "denied-no-group",
+        "no-such-client" => "denied-no-client",
+        "no-such-role" => "denied-no-role",
+        "no-such-identity-manager" => "denied-no-source",
         "invalid-role" => "app-roles-name-hint",
-        "needs-second-person" => "refused-two-people",
-        "own-role" => "refused-own-role",
-        "own-access" => "refused-own-access",
-        "review-closed" => "refused-review-closed",
-        "review-not-held" => "refused-review-not-held",
-        "changed" => "refused-changed",
-        "upgrade-not-finalised" => "refused-too-early",
-        _ => return lang.with("refused-because", "why", error.to_string()),
+        "needs-second-person" => "denied-two-users",
+        "own-role" => "denied-own-role",
+        "own-access" => "denied-own-access",
+        "review-closed" => "denied-review-closed",
+        "review-not-held" => "denied-review-not-held",
+        "changed" => "denied-changed",
+        "upgrade-not-finalised" => "denied-too-early",
+        _ => return lang.with("denied-because", "reason", error.to_string()),
     };
     lang.text(key)
 }

@@ -35,7 +35,7 @@ const REPORTS: [(&str, &str, &str, ReportFormFields); 7] = [
     ("tokens", "report-tokens", "report-tokens-intro", DAYS),
     ("unused-accounts", "report-unused-accounts", "report-unused-intro", DAYS),
     ("unused-clients", "report-unused-clients", "report-unused-intro", DAYS),
-    ("refused-people", "report-refused-people", "report-refused-people-intro", &[("receiver", ["column-name", ""])]),
+    ("refused-people", "report-rejected-users", "report-rejected-users-intro", &[("receiver", ["column-name", ""])]),
 ];
 
 pub(super) async fn index(services: Services, call: PageCall) -> Result<Response, PageError> {

@@ -124,7 +124,7 @@ async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) ->
             let is_own = visitor.caller.user_id().is_some_and(|visitor| visitor.to_string() == holder);
             let offered = [
                 ("reviews-keep", "keep", decision.is_empty() && !is_own),
-                ("app-roles-withdraw", "withdraw", decision != "withdrawn"),
+                ("app-roles-revoke", "withdraw", decision != "withdrawn"),
             ];
             let offered = offered.into_iter().filter(|(.., is_offered)| *is_offered);
             TableCell::buttons(
@@ -207,7 +207,7 @@ async fn extend(visitor: &AuthenticatedRequest, number: u64) -> Result<Response,
     };
     match panel::transact(visitor, |tx| review::extend(tx, visitor.realm(), number, ends_ms, &visitor.caller)).await? {
         Err(error) if error.code == "invalid-request" => {
-            render(visitor, &id, FormErrors::single("ends", lang.text("reviews-extend-fault"))).await
+            render(visitor, &id, FormErrors::single("ends", lang.text("reviews-extend-error"))).await
         }
         result => visitor.redirect_with_outcome(&href(&id), panel::to_outcome(lang, result)).await,
     }
@@ -221,9 +221,9 @@ async fn conclude(visitor: &AuthenticatedRequest, number: u64, approves: bool) -
         let campaign = all.unwrap_or_default().into_iter().find(|campaign| campaign.id == number);
         let campaign = campaign.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
         let (title, effect) = if approves {
-            (lang.text("reviews-approve"), lang.format("reviews-approve-words", &held_counts(&campaign)))
+            (lang.text("reviews-approve"), lang.format("reviews-approve-text", &held_counts(&campaign)))
         } else {
-            (lang.text("reviews-cancel"), lang.text("reviews-cancel-words"))
+            (lang.text("reviews-cancel"), lang.text("reviews-cancel-text"))
         };
         let paragraphs = [format!("{} ({})", campaign.name, subject_label(lang, &campaign)), effect];
         return panel::confirm(

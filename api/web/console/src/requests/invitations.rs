@@ -138,7 +138,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     let notice = match visitor.query_param("done") {
         "invited" => Some("invite-done"),
         "again" => Some("invite-done-again"),
-        "withdrawn" => Some("invite-done-withdrawn"),
+        "withdrawn" => Some("invite-done-revoked"),
         "allowed" => Some("invite-done-allowed"),
         "turned-down" => Some("invite-done-turned-down"),
         _ => None,

@@ -165,7 +165,7 @@ fn error_page_state(lang: Lang, error: InvitationActionError) -> InvitationsPage
             InvitationsPageState { error: Some(lang.text("invite-gone")), ..state }
         }
         InvitationActionError::Domain(InviteError::Outbox(_)) => {
-            InvitationsPageState { error: Some(lang.text("invite-no-mail")), ..state }
+            InvitationsPageState { error: Some(lang.text("invite-no-email")), ..state }
         }
     }
 }

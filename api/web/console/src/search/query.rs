@@ -92,7 +92,7 @@ async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<Se
         Ok::<_, AbortError>((page.total, links))
     });
     let (total, links) = found.await?;
-    let keys = SectionKeys { heading: "menu-people", all: "search-all-people" };
+    let keys = SectionKeys { heading: "menu-users", all: "search-all-users" };
     let (count, has_more) = (format_count(visitor.lang(), total), total.is_none_or(|total| total > MAX_RESULTS));
     Ok(SectionResults { text: keys, count, has_more, links, all: urls::build("/people", &[("search", search)]) })
 }

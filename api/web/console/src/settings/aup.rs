@@ -55,7 +55,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let (shell, aup) = found.await?;
     let failed = !errors.is_empty();
     let due = |aup: &AcceptableUsePolicy| {
-        lang.with("settings-rules-due", "day", time_format::format_date_time(lang, aup.terms.grace_until_ms).text)
+        lang.with("settings-aup-due", "day", time_format::format_date_time(lang, aup.terms.grace_until_ms).text)
     };
     let template = AupSettingsPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
@@ -168,7 +168,7 @@ async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
         Ok(result.map(|result| result.map(drop).map_err(|error| to_form_errors(lang, error))))
     });
     match result.await? {
-        Ok(()) => visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("settings-rules-saved"))).await,
+        Ok(()) => visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("settings-aup-saved"))).await,
         Err(errors) => render(visitor, errors).await,
     }
 }
@@ -184,7 +184,7 @@ async fn count_active_users(visitor: &AuthenticatedRequest) -> Result<usize, Pag
 /// Renders the AUP as users will read it, one paragraph per item.
 fn preview_paragraphs(lang: Lang, aup: &AcceptableUsePolicy) -> Vec<Safe<String>> {
     let paragraph = |text: &str| Safe(text.lines().map(escape_text).collect::<Vec<_>>().join("<br>"));
-    let heading = plain(&lang.text("settings-rules-preview"));
+    let heading = plain(&lang.text("settings-aup-preview"));
     let url = (!aup.row.url.is_empty()).then(|| plain(&aup.row.url));
     let text = aup.row.text.split("\n\n").filter(|text| !text.trim().is_empty()).map(paragraph);
     [heading].into_iter().chain(url).chain(text).collect()
@@ -198,26 +198,26 @@ async fn confirm(
 ) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let mut args = FluentArgs::new();
-    args.set("people", lang.format_number(count_active_users(visitor).await?));
+    args.set("users", lang.format_number(count_active_users(visitor).await?));
     args.set("day", time_format::format_date_time(lang, after.terms.grace_until_ms).text);
     args.set("days", after.terms.validity_days);
     let effect = match reason {
-        SigningReason::NewPolicy => lang.format("settings-rules-asks", &args),
-        SigningReason::Immediate => lang.format("settings-rules-stops", &args),
-        SigningReason::ShorterValidity => lang.format("settings-rules-shorter", &args),
+        SigningReason::NewPolicy => lang.format("settings-aup-asks", &args),
+        SigningReason::Immediate => lang.format("settings-aup-stops", &args),
+        SigningReason::ShorterValidity => lang.format("settings-aup-shorter", &args),
     };
     let fields = visitor.form().parameters().iter().filter(|(name, _)| !matches!(name.as_str(), "csrf" | "sure"));
     let prompt = ConfirmationPrompt {
         title: lang.text(if reason == SigningReason::ShorterValidity {
-            "settings-rules-shorter-question"
+            "settings-aup-shorter-question"
         } else {
-            "settings-rules-question"
+            "settings-aup-question"
         }),
         text: [plain(&effect)].into_iter().chain(preview_paragraphs(lang, after)).collect(),
         submit: lang.text(if reason == SigningReason::ShorterValidity {
-            "settings-rules-shorter-submit"
+            "settings-aup-shorter-submit"
         } else {
-            "settings-rules-submit"
+            "settings-aup-submit"
         }),
         action: PATH.to_owned(),
         fields: fields.cloned().collect(),
@@ -237,9 +237,9 @@ async fn remove(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
     let version = confirmation_token(current.await?.as_ref());
     if !visitor.has_confirmed(&version) {
         let prompt = ConfirmationPrompt {
-            title: lang.text("settings-rules-remove-question"),
-            text: vec![plain(&lang.text("settings-rules-remove-words"))],
-            submit: lang.text("settings-rules-remove"),
+            title: lang.text("settings-aup-remove-question"),
+            text: vec![plain(&lang.text("settings-aup-remove-text"))],
+            submit: lang.text("settings-aup-remove"),
             action: PATH.to_owned(),
             fields: vec![(ACTION.to_owned(), REMOVE.to_owned())],
             sure: version,
@@ -252,5 +252,5 @@ async fn remove(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
         visitor.transact(|tx| Ok(aup::remove(tx, visitor.realm(), &visitor.caller)?.map(|result| result.is_ok())));
     // If another administrator has already removed the AUP, that counts as success.
     result.await?;
-    visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("settings-rules-removed"))).await
+    visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("settings-aup-removed"))).await
 }

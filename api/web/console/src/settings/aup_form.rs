@@ -25,18 +25,18 @@ fn stored_inputs(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> [FormInput; 3
         FormInput {
             typed: InputKind::TextArea,
             max: 48 * 1024,
-            ..FormInput::from_stored(TEXT, lang.text("settings-rules-text"), text)
+            ..FormInput::from_stored(TEXT, lang.text("settings-aup-text"), text)
         },
         FormInput {
             typed: InputKind::SingleLine("url"),
-            hint: lang.text("settings-rules-url-hint"),
+            hint: lang.text("settings-aup-url-hint"),
             max: 2048,
-            ..FormInput::from_stored(URL, lang.text("settings-rules-url"), url)
+            ..FormInput::from_stored(URL, lang.text("settings-aup-url"), url)
         },
         FormInput {
             typed: InputKind::SingleLine("numeric"),
-            hint: lang.text("settings-rules-days-hint"),
-            ..FormInput::from_stored(DAYS, lang.text("settings-rules-days"), &days)
+            hint: lang.text("settings-aup-days-hint"),
+            ..FormInput::from_stored(DAYS, lang.text("settings-aup-days"), &days)
         },
     ]
 }
@@ -55,19 +55,19 @@ pub(super) fn build_inputs(
         if errors.has(&typed.id) { FormInput { was: current, ..typed } } else { typed }
     });
     let choice = |value: &str, text: &str| InputChoice::new(value, lang.text(text));
-    let mut choices = vec![choice("usual", "settings-rules-usual")];
-    choices.extend(aup.map(|_| choice("stay", "settings-rules-stay")));
-    choices.extend([choice("day", "settings-rules-by"), choice("now", "settings-rules-at-once")]);
+    let mut choices = vec![choice("usual", "settings-aup-usual")];
+    choices.extend(aup.map(|_| choice("stay", "settings-aup-stay")));
+    choices.extend([choice("day", "settings-aup-by"), choice("now", "settings-aup-immediately")]);
     let new =
         |id: &str, label: &str| FormInput { required: false, ..FormInput::single_line(id, lang.text(label), "off") };
     let renewal = FormInput {
         typed: InputKind::Radio(choices),
         value: "usual".to_owned(),
-        ..new(RENEWAL, "settings-rules-renewal")
+        ..new(RENEWAL, "settings-aup-renewal")
     };
     let renewal = if form.has(RENEWAL) { renewal.with_submitted(form) } else { renewal };
     let last_day =
-        FormInput { hint: lang.text("settings-rules-last-day-hint"), ..new(LAST_DAY, "settings-rules-last-day") };
+        FormInput { hint: lang.text("settings-aup-last-day-hint"), ..new(LAST_DAY, "settings-aup-last-day") };
     stored.into_iter().chain([renewal, last_day.with_submitted(form)]).collect()
 }
 
@@ -103,7 +103,7 @@ pub(super) fn build_patch(lang: Lang, form: &Form, aup: Option<&AcceptableUsePol
             if let Some(end) = parse_end_of_day(trim(form.get(LAST_DAY).unwrap_or_default())) {
                 SignatureRenewal::By(end)
             } else {
-                errors.push(LAST_DAY, lang.text("history-no-day"));
+                errors.push(LAST_DAY, lang.text("audit-no-day"));
                 SignatureRenewal::IfChanged
             }
         }
@@ -115,13 +115,13 @@ pub(super) fn build_patch(lang: Lang, form: &Form, aup: Option<&AcceptableUsePol
 /// Converts a domain error to a form error on the field that caused it.
 pub(super) fn to_form_errors(lang: Lang, error: AupError) -> FormErrors {
     let (field, key) = match error {
-        AupError::UpgradeNotFinalised => (TEXT, "settings-rules-early"),
-        AupError::Invalid(InvalidAupError::BadText) => (TEXT, "settings-rules-long"),
+        AupError::UpgradeNotFinalised => (TEXT, "settings-aup-early"),
+        AupError::Invalid(InvalidAupError::BadText) => (TEXT, "settings-aup-long"),
         AupError::NotFound | AupError::Invalid(InvalidAupError::MissingContent | InvalidAupError::BadDescription) => {
-            (TEXT, "settings-rules-nothing")
+            (TEXT, "settings-aup-nothing")
         }
         AupError::Invalid(InvalidAupError::BadUrl) => (URL, "settings-no-page"),
-        AupError::Invalid(InvalidAupError::DeadlinePassed) => (LAST_DAY, "settings-rules-past"),
+        AupError::Invalid(InvalidAupError::DeadlinePassed) => (LAST_DAY, "settings-aup-past"),
         AupError::Invalid(
             InvalidAupError::ValidityTooLong | InvalidAupError::RemindersWithoutExpiry | InvalidAupError::BadReminders,
         ) => (DAYS, "settings-no-days"),

@@ -65,7 +65,7 @@ fn error_message(lang: Lang, error: &EmailTemplateError) -> String {
     let mut args = FluentArgs::new();
     args.set("line", template_error.line.to_string());
     args.set("what", template_error.message.as_str());
-    lang.format("settings-mail-fault", &args)
+    lang.format("settings-email-error", &args)
 }
 
 /// Returns the variables that a template can use, in template syntax, each with an example.
@@ -106,9 +106,9 @@ async fn render(
     let input = FormInput {
         typed: InputKind::TextArea,
         max: MAX_SOURCE_BYTES,
-        hint: lang.text("settings-mail-text-hint"),
+        hint: lang.text("settings-email-text-hint"),
         required: true,
-        ..FormInput::from_stored(TEXT, lang.text("settings-mail-text"), source.trim_end())
+        ..FormInput::from_stored(TEXT, lang.text("settings-email-text"), source.trim_end())
     };
     let current = input.was.clone();
     let typed = input.with_submitted(form);
@@ -165,7 +165,7 @@ pub(super) async fn submit(
         });
         reset.await?;
         return visitor
-            .redirect_with_outcome(&href(&path), FlashMessage::success(lang.text("settings-mail-is-usual")))
+            .redirect_with_outcome(&href(&path), FlashMessage::success(lang.text("settings-email-is-usual")))
             .await;
     }
     let result = visitor.transact(|tx| {
@@ -184,7 +184,7 @@ pub(super) async fn submit(
     });
     match result.await? {
         Ok(was_customised) => {
-            let outcome = FlashMessage::success(lang.text("settings-mail-saved"));
+            let outcome = FlashMessage::success(lang.text("settings-email-saved"));
             // Undo resets to the default template. It is not offered after a custom one, which would not fit into a
             // URL.
             let outcome = if was_customised { outcome } else { outcome.with_undo(href(&path), &[(ACTION, RESET)]) };

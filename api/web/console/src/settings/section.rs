@@ -61,7 +61,7 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
         name: "help",
         title: "settings-help",
         asks: SectionContent::Settings(&[
-            setting("support_mail", "settings-support-mail", "", SettingKind::Line("email")),
+            setting("support_mail", "settings-support-email", "", SettingKind::Line("email")),
             setting("support_url", "settings-support-url", "settings-support-url-hint", SettingKind::Line("url")),
             setting("privacy_url", "settings-privacy-url", "settings-privacy-url-hint", SettingKind::Line("url")),
         ]),
@@ -82,8 +82,8 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
             ),
             setting(
                 "requests_mail",
-                "settings-requests-mail",
-                "settings-requests-mail-hint",
+                "settings-requests-email",
+                "settings-requests-email-hint",
                 SettingKind::Line("email"),
             ),
             setting(
@@ -104,10 +104,10 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
                 "settings-factor-for",
                 "",
                 SettingKind::Radio(&[
-                    ("nobody", "settings-factor-nobody", "settings-factor-nobody-hint"),
+                    ("nobody", "settings-factor-no-users", "settings-factor-no-users-hint"),
                     ("administrators", "settings-factor-administrators", "settings-factor-administrators-hint"),
                     ("roles", "settings-factor-roles", "settings-factor-roles-hint"),
-                    ("everybody", "settings-factor-everybody", "settings-factor-everybody-hint"),
+                    ("everybody", "settings-factor-all-users", "settings-factor-all-users-hint"),
                 ]),
             ),
             setting("second_factor_groups", "settings-factor-groups", "settings-groups-hint", SettingKind::Groups),
@@ -138,8 +138,8 @@ pub(super) const SECTIONS: &[SettingsSection] = &[
         title: "settings-language",
         asks: SectionContent::Settings(&[setting(
             "mail_language",
-            "settings-mail-language",
-            "settings-mail-language-hint",
+            "settings-email-language",
+            "settings-email-language-hint",
             SettingKind::Language,
         )]),
     },

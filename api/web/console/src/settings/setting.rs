@@ -65,7 +65,7 @@ impl RealmSetting {
     /// Returns the message key for a value that the domain rejects.
     fn error_key(&self) -> &'static str {
         match self.kind {
-            SettingKind::Line("email") => "settings-no-mail",
+            SettingKind::Line("email") => "settings-no-email",
             SettingKind::Line("url") => "settings-no-page",
             SettingKind::Days => "settings-no-days",
             SettingKind::Groups => "settings-no-groups",

@@ -58,13 +58,13 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             groups.push(match section.name {
                 // The email language shares a page with the email templates.
                 "mail-language" => {
-                    group("settings-mails", "/settings/mails".into(), summary::describe_language(lang, &realm.row))
+                    group("settings-emails", "/settings/mails".into(), summary::describe_language(lang, &realm.row))
                 }
                 name => group(section.title, section.href(), summary::describe_section(lang, name, &realm)?),
             });
         }
         let aup = aup::get(view, &realm.key)?;
-        groups.push(group("settings-rules", "/settings/rules".into(), summary::describe_aup(lang, aup.as_ref())));
+        groups.push(group("settings-aup", "/settings/rules".into(), summary::describe_aup(lang, aup.as_ref())));
         Ok(SettingsPage { shell: visitor.shell(view, MenuSection::Settings)?, groups, others: operator_settings })
     });
     Ok(page::render_console(StatusCode::OK, &template.await?))

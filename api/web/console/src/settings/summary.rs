@@ -26,7 +26,7 @@ pub(super) fn describe_section(lang: Lang, section: &str, realm: &StoredRecord<R
         }),
         "second-factor" => describe_second_factor(lang, row)?,
         "passwords" if row.passwords_for_administrators_only => lang.text("settings-passwords-administrators-now"),
-        "passwords" => lang.text("settings-passwords-everybody-now"),
+        "passwords" => lang.text("settings-passwords-all-users-now"),
         "fields" => match requested_field_labels(lang, row).as_slice() {
             [] => lang.text("settings-fields-none"),
             requested => lang.with("settings-fields-now", "fields", lang.format_list(requested)),
@@ -43,10 +43,10 @@ pub(super) fn describe_section(lang: Lang, section: &str, realm: &StoredRecord<R
 fn describe_second_factor(lang: Lang, row: &Realm) -> Result<String, AbortError> {
     let groups = (!row.second_factor_groups.is_empty()).then_some("settings-factor-groups-now");
     let others = match row.second_factor_for()? {
-        MfaRequirement::Nobody => groups.is_none().then_some("settings-factor-nobody-hint"),
+        MfaRequirement::Nobody => groups.is_none().then_some("settings-factor-no-users-hint"),
         MfaRequirement::Administrators => Some("settings-factor-administrators-hint"),
         MfaRequirement::RoleHolders => Some("settings-factor-roles-hint"),
-        MfaRequirement::AllUsers => Some("settings-factor-everybody-hint"),
+        MfaRequirement::AllUsers => Some("settings-factor-all-users-hint"),
     };
     Ok(others.into_iter().chain(groups).map(|key| lang.text(key)).collect::<Vec<_>>().join(" "))
 }
@@ -75,8 +75,8 @@ pub(super) fn describe_language(lang: Lang, row: &Realm) -> String {
 /// Describes the current state of the AUP.
 pub(super) fn describe_aup(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> String {
     aup.map_or_else(
-        || lang.text("settings-rules-none"),
-        |aup| lang.with("rules-since", "day", format_date(lang, aup.terms.since_ms).text),
+        || lang.text("settings-aup-none"),
+        |aup| lang.with("aup-since", "day", format_date(lang, aup.terms.since_ms).text),
     )
 }
 
@@ -88,8 +88,8 @@ pub(super) fn describe_operator_settings(
 ) -> Result<Vec<(String, Vec<String>)>, AbortError> {
     let row = &realm.row;
     let registrants = match row.client_registration_policy()? {
-        ClientRegistrationPolicy::Disabled => "settings-clients-nobody",
-        ClientRegistrationPolicy::Users => "settings-clients-people",
+        ClientRegistrationPolicy::Disabled => "settings-clients-no-users",
+        ClientRegistrationPolicy::Users => "settings-clients-users",
         ClientRegistrationPolicy::Anyone => "settings-clients-anyone",
     };
     let idle_timeout = format_duration(lang, row.session_idle_seconds.into());
@@ -98,7 +98,7 @@ pub(super) fn describe_operator_settings(
             "settings-signing-in",
             vec![
                 lang.with("settings-password-now", "length", row.password_min_length),
-                lang.with("settings-session-now", "span", idle_timeout),
+                lang.with("settings-session-now", "duration", idle_timeout),
             ],
         ),
         ("settings-clients", vec![lang.text(registrants)]),

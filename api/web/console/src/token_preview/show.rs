@@ -70,13 +70,13 @@ fn build_page(
     let can_read_clients = visitor.has_permission(view, Permission::ReadClients)?;
     let name = client_summary::display_name(client);
     let (heading, back) = match &query.client {
-        None => (lang.text("try-it-heading"), None),
+        None => (lang.text("token-preview-heading"), None),
         Some(id) => {
             let own_url = || urls::with_segment("/account/applications/own", id.as_str());
             let href = if can_read_clients { clients::href(id, "") } else { own_url() };
             let has_users =
                 [GrantType::AuthorizationCode, GrantType::DeviceCode].iter().any(|item| client.row.allows_grant(*item));
-            let key = if has_users { "try-it-heading-of" } else { "try-it-heading-service" };
+            let key = if has_users { "token-preview-heading-of" } else { "token-preview-heading-service" };
             (lang.with(key, "name", name), Some((href, name.to_owned())))
         }
     };
@@ -93,12 +93,22 @@ fn build_page(
         Err(_) => None,
     };
     let all = [
-        ClaimSetView::from_claims(lang, "id-token", ("try-it-id-token", "try-it-id-token-words"), id_token),
-        ClaimSetView::from_claims(lang, "userinfo", ("try-it-userinfo", "try-it-userinfo-words"), userinfo),
+        ClaimSetView::from_claims(
+            lang,
+            "id-token",
+            ("token-preview-id-token", "token-preview-id-token-text"),
+            id_token,
+        ),
+        ClaimSetView::from_claims(
+            lang,
+            "userinfo",
+            ("token-preview-userinfo", "token-preview-userinfo-text"),
+            userinfo,
+        ),
         ClaimSetView::from_claims(
             lang,
             "access-token",
-            ("try-it-access-token", "try-it-access-token-words"),
+            ("token-preview-access-token", "token-preview-access-token-text"),
             access_token,
         ),
     ];
@@ -109,8 +119,8 @@ fn build_page(
         heading,
         back,
         client: query.client.as_ref().map(ToString::to_string).unwrap_or_default(),
-        error: preview.error().map(|error| lang.with("try-it-refused", "why", error.to_string())),
-        left_out: (!dropped.is_empty()).then(|| lang.with("try-it-left-out", "scopes", dropped.join(" "))),
+        error: preview.error().map(|error| lang.with("token-preview-rejected", "reason", error.to_string())),
+        left_out: (!dropped.is_empty()).then(|| lang.with("token-preview-left-out", "scopes", dropped.join(" "))),
         access,
         claim_sets: all.into_iter().flatten().collect(),
         scope: FormInput {
@@ -120,9 +130,9 @@ fn build_page(
             } else {
                 visitor.query_param(SCOPE).to_owned()
             },
-            hint: lang.text("try-it-scope-hint"),
+            hint: lang.text("token-preview-scope-hint"),
             max: MAX_SCOPE_CHARS,
-            ..FormInput::single_line(SCOPE, lang.text("try-it-scope-label"), "off")
+            ..FormInput::single_line(SCOPE, lang.text("token-preview-scope-label"), "off")
         },
         errors: errors.clone(),
     }))
@@ -140,7 +150,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         "" => (None, FormErrors::empty()),
         text => match ScopeList::parse(text) {
             Ok(scopes) => (Some(scopes), FormErrors::empty()),
-            Err(_) => (None, FormErrors::single(SCOPE, visitor.lang().text("try-it-no-scopes"))),
+            Err(_) => (None, FormErrors::single(SCOPE, visitor.lang().text("token-preview-no-scopes"))),
         },
     };
     let query = TokenPreviewQuery { client, scopes };

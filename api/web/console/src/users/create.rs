@@ -61,16 +61,16 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let line = |id: &str, key: &str| FormInput::single_line(id, lang.text(key), "off");
     let can_email = forgotten_password::is_available(&visitor.page.call.realm.row);
     let show_choice = InputChoice {
-        hint: lang.text("person-new-show-hint"),
-        ..InputChoice::new(SHOW_LINK, lang.text("person-new-show"))
+        hint: lang.text("user-new-show-hint"),
+        ..InputChoice::new(SHOW_LINK, lang.text("user-new-show"))
     };
-    let delivery_choices = vec![InputChoice::new(BY_EMAIL, lang.text("person-new-mail")), show_choice];
+    let delivery_choices = vec![InputChoice::new(BY_EMAIL, lang.text("user-new-email")), show_choice];
     let mut delivery =
-        FormInput { typed: InputKind::Radio(delivery_choices), ..line(LINK, "person-new-link") }.with_submitted(form);
+        FormInput { typed: InputKind::Radio(delivery_choices), ..line(LINK, "user-new-link") }.with_submitted(form);
     if delivery.value.is_empty() {
         BY_EMAIL.clone_into(&mut delivery.value);
     }
-    let hint = lang.text("person-new-user-name-hint");
+    let hint = lang.text("user-new-user-name-hint");
     let failed = !errors.is_empty();
     let template = CreateUserPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
@@ -145,12 +145,12 @@ async fn create_user(
 
 fn to_form_errors(lang: Lang, error: CreateUserError) -> FormErrors {
     let (field, key) = match error {
-        CreateUserError::NameTaken => (USER_NAME, "person-name-taken"),
-        CreateUserError::EmailTaken => (EMAIL, "person-email-taken"),
-        CreateUserError::Erased => (EMAIL, "person-not-erased"),
-        CreateUserError::Invalid(invalid) if invalid.field == "userName" => (USER_NAME, "person-new-need-user-name"),
+        CreateUserError::NameTaken => (USER_NAME, "user-name-taken"),
+        CreateUserError::EmailTaken => (EMAIL, "user-email-taken"),
+        CreateUserError::Erased => (EMAIL, "user-not-erased"),
+        CreateUserError::Invalid(invalid) if invalid.field == "userName" => (USER_NAME, "user-new-need-user-name"),
         CreateUserError::Invalid(_) => (GIVEN, "register-wrong"),
-        CreateUserError::IdInUse | CreateUserError::BeingRemoved => (USER_NAME, "person-not-possible"),
+        CreateUserError::IdInUse | CreateUserError::BeingRemoved => (USER_NAME, "user-not-possible"),
     };
     FormErrors::single(field, lang.text(key))
 }
@@ -188,7 +188,9 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(()) => {}
         // The form was submitted twice.
         Err(CreateUserError::IdInUse) => {
-            return visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("person-new-made"))).await;
+            return visitor
+                .redirect_with_outcome(&href(id), FlashMessage::success(lang.text("user-new-created")))
+                .await;
         }
         Err(error) => return render(&visitor, to_form_errors(lang, error)).await,
     }
@@ -197,7 +199,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         if let Ok(response) = show_link(&visitor, id, &full_name).await? {
             return Ok(response);
         }
-        return visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("person-new-made"))).await;
+        return visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("user-new-created"))).await;
     }
     let fresh = LinkRandomness::new(visitor.page.random()?, visitor.page.random()?);
     let sent = visitor.transact(|tx| {
@@ -205,8 +207,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(password_link::send_link(tx, &realm, id, &fresh, &visitor.caller)?.map(Result::ok))
     });
     let outcome = match sent.await? {
-        Some(email_address) => FlashMessage::success(lang.with("person-new-mailed", "address", email_address)),
-        None => FlashMessage::failure(lang.text("person-new-not-mailed")),
+        Some(email_address) => FlashMessage::success(lang.with("user-new-emailed", "address", email_address)),
+        None => FlashMessage::failure(lang.text("user-new-not-emailed")),
     };
     visitor.redirect_with_outcome(&href(id), outcome).await
 }

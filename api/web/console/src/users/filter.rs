@@ -32,10 +32,10 @@ pub(super) enum UserCategory {
 impl UserCategory {
     /// Each category, with its name in the query string and the message key for its label.
     pub(super) const ALL: [(Self, &'static str, &'static str); 4] = [
-        (Self::All, "", "people-only-all"),
-        (Self::Suspended, "suspended", "people-only-suspended"),
-        (Self::WithRole, "role", "people-only-role"),
-        (Self::Expiring, "ending", "people-only-ending"),
+        (Self::All, "", "users-only-all"),
+        (Self::Suspended, "suspended", "users-only-suspended"),
+        (Self::WithRole, "role", "users-only-role"),
+        (Self::Expiring, "ending", "users-only-ending"),
     ];
 
     fn name(self) -> &'static str {
@@ -100,14 +100,14 @@ impl UserFilter {
     pub(super) fn describe_count(&self, lang: Lang, number: Option<usize>) -> String {
         let category = match self.category {
             UserCategory::All => None,
-            UserCategory::Suspended => Some("people-count-suspended"),
-            UserCategory::WithRole => Some("people-count-role"),
-            UserCategory::Expiring => Some("people-count-ending"),
+            UserCategory::Suspended => Some("users-count-suspended"),
+            UserCategory::WithRole => Some("users-count-role"),
+            UserCategory::Expiring => Some("users-count-ending"),
         };
         let mut parts = vec![format_count(lang, number)];
         parts.extend(category.map(|key| lang.text(key)));
         if !self.search.is_empty() {
-            parts.push(lang.with("people-count-search", "search", self.search.as_str()));
+            parts.push(lang.with("users-count-search", "search", self.search.as_str()));
         }
         parts.join(", ")
     }
@@ -127,8 +127,8 @@ pub(crate) fn expiring_query(now_ms: u64) -> UserListQuery {
 /// Formats a number of users. `number` is `None` if there are more than are counted.
 pub(crate) fn format_count(lang: Lang, number: Option<usize>) -> String {
     match number {
-        Some(number) => lang.format_count("people-count", number),
-        None => lang.with("people-count-many", "number", lang.format_number(MAX_COUNTED)),
+        Some(number) => lang.format_count("users-count", number),
+        None => lang.with("users-count-many", "number", lang.format_number(MAX_COUNTED)),
     }
 }
 

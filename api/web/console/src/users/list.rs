@@ -28,9 +28,9 @@ use super::{export, roles};
 /// The sort orders: name in the query string, field, whether it is reversed, and the message key for the label.
 const ORDERS: [(&str, ListField, bool, &str); 3] = [
     // The default, because every user has a username.
-    ("", ListField::UserName, false, "people-by-user-name"),
-    ("name", ListField::FamilyName, false, "people-by-name"),
-    ("newest", ListField::Created, true, "people-by-newest"),
+    ("", ListField::UserName, false, "users-by-user-name"),
+    ("name", ListField::FamilyName, false, "users-by-name"),
+    ("newest", ListField::Created, true, "users-by-newest"),
 ];
 
 /// The caller's permissions on users.
@@ -94,10 +94,10 @@ impl UserRow {
         let row = &user.row;
         let is_suspended = row.status().is_ok_and(|status| status == user::UserStatus::Suspended);
         let mut notes = roles;
-        notes.extend((is_suspended && category != UserCategory::Suspended).then(|| lang.text("people-note-suspended")));
+        notes.extend((is_suspended && category != UserCategory::Suspended).then(|| lang.text("users-note-suspended")));
         if row.end_time_ms != 0 {
             let has_ended = row.end_time_ms <= now_ms;
-            let key = if has_ended { "people-note-ended" } else { "people-note-ends" };
+            let key = if has_ended { "users-note-ended" } else { "users-note-ends" };
             notes.push(lang.with(key, "day", time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).text));
         }
         Self {
@@ -196,7 +196,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         fields: filter.fields().map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
         all: (permissions.reads && number.is_none_or(|number| number > page_rows.len()))
-            .then(|| lang.with("people-all", "people", filter.describe_count(lang, number))),
+            .then(|| lang.with("users-all", "users", filter.describe_count(lang, number))),
         acts: actions.clone(),
         end: urls::with_parameters(call, &[("choose", "")]),
     });

@@ -68,7 +68,7 @@ impl ExtraField {
 const PRIMARY_FIELDS: [(ProfileInput, &str, &str); 6] = [
     (ProfileInput::GivenName, "given", "register-given-name"),
     (ProfileInput::FamilyName, "family", "register-family-name"),
-    (ProfileInput::DisplayName, "shown", "person-shown-name"),
+    (ProfileInput::DisplayName, "shown", "user-shown-name"),
     (ProfileInput::Email, "email", "account-email"),
     (ProfileInput::UserName, "user-name", "account-user-name"),
     (ProfileInput::Extra(ExtraField::Affiliation), "affiliation", "field-affiliation"),
@@ -78,9 +78,9 @@ const COLLAPSED_FIELDS: [(ProfileInput, &str, &str); 7] = [
     (ProfileInput::Extra(ExtraField::Phone), "phone", "field-phone"),
     (ProfileInput::Extra(ExtraField::Address), "address", "field-address"),
     (ProfileInput::Extra(ExtraField::Website), "website", "field-website"),
-    (ProfileInput::Language, "language", "person-language"),
-    (ProfileInput::ExternalId, "external-id", "person-external-id"),
-    (ProfileInput::ServiceAccount, "program", "person-program"),
+    (ProfileInput::Language, "language", "user-language"),
+    (ProfileInput::ExternalId, "external-id", "user-external-id"),
+    (ProfileInput::ServiceAccount, "program", "user-program"),
 ];
 
 impl ProfileInput {
@@ -242,14 +242,14 @@ fn build_patch(lang: Lang, form: &Form, user: &User) -> Result<UserPatch, FormEr
 /// Converts a domain error to a form error on the field that caused it.
 fn to_form_errors(lang: Lang, error: UpdateUserError) -> FormErrors {
     let (field, key) = match error {
-        UpdateUserError::NameTaken => ("user-name", "person-name-taken"),
+        UpdateUserError::NameTaken => ("user-name", "user-name-taken"),
         UpdateUserError::ManagedBySource(owned) => {
             let found =
                 PRIMARY_FIELDS.into_iter().chain(COLLAPSED_FIELDS).find(|(field, ..)| field.scim_name() == owned.0);
-            (found.map_or("user-name", |(_, id, _)| id), "idm-owned")
+            (found.map_or("user-name", |(_, id, _)| id), "source-owned")
         }
-        UpdateUserError::Erased => ("user-name", "person-not-erased"),
-        UpdateUserError::EmailTaken => ("email", "person-email-taken"),
+        UpdateUserError::Erased => ("user-name", "user-not-erased"),
+        UpdateUserError::EmailTaken => ("email", "user-email-taken"),
         UpdateUserError::Invalid(invalid) => {
             let found = PRIMARY_FIELDS
                 .into_iter()
@@ -258,7 +258,7 @@ fn to_form_errors(lang: Lang, error: UpdateUserError) -> FormErrors {
             (found.map_or("user-name", |(_, id, _)| id), "register-wrong")
         }
         UpdateUserError::NotFound | UpdateUserError::RevisionMismatch | UpdateUserError::LastAdministrator => {
-            ("user-name", "person-not-possible")
+            ("user-name", "user-not-possible")
         }
     };
     FormErrors::single(field, lang.text(key))
@@ -300,9 +300,7 @@ pub(super) async fn submit(
         Ok(result.map(|result| result.map(drop).map_err(|error| to_form_errors(lang, error))))
     });
     match result.await? {
-        Ok(()) => {
-            visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("person-done-profile"))).await
-        }
+        Ok(()) => visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("user-done-profile"))).await,
         Err(errors) => {
             // Reload the user, whom another administrator may have changed.
             let current = visitor.read(|view| visitor.authorize_read(view, Permission::ReadUser(id))?.user(id)).await?;

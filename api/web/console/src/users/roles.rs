@@ -8,11 +8,11 @@ use woad_ui::i18n::Lang;
 /// The roles for the whole organisation, the most common first, each with the message keys for its label and
 /// description.
 pub(super) const REALM_ROLES: [(Role, &str, &str); 5] = [
-    (Role::Reader, "person-role-reader", "person-role-reader-gives"),
-    (Role::Auditor, "person-role-auditor", "person-role-auditor-gives"),
-    (Role::UserAdministrator, "person-role-people", "person-role-people-gives"),
-    (Role::ClientAdministrator, "person-role-applications", "person-role-applications-gives"),
-    (Role::Administrator, "person-role-administrator", "person-role-administrator-gives"),
+    (Role::Reader, "user-role-reader", "user-role-reader-gives"),
+    (Role::Auditor, "user-role-auditor", "user-role-auditor-gives"),
+    (Role::UserAdministrator, "user-role-user-administrator", "user-role-user-administrator-gives"),
+    (Role::ClientAdministrator, "user-role-applications", "user-role-applications-gives"),
+    (Role::Administrator, "user-role-administrator", "user-role-administrator-gives"),
 ];
 
 /// Returns the label of a role for the whole organisation, or `None` for the group manager role.

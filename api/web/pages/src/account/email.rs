@@ -35,7 +35,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     let prompt = ConfirmationPrompt {
         title: lang.text("account-email-change"),
         text: vec![match current {
-            Some(current) => message_with_text(lang, "account-email-words", "address", &current.value),
+            Some(current) => message_with_text(lang, "account-email-text", "address", &current.value),
             None => plain(&lang.text("account-email-first")),
         }],
         inputs: vec![email],
@@ -87,7 +87,7 @@ pub(crate) async fn request_change(services: Services, call: PageCall) -> Result
         Err(RequestEmailChangeError::InvalidAddress) => "register-no-email",
         Err(RequestEmailChangeError::Unchanged) => "account-email-same",
         Err(RequestEmailChangeError::RateLimited) => "account-email-too-many",
-        Err(RequestEmailChangeError::EmailUnavailable) => "requests-no-mail",
+        Err(RequestEmailChangeError::EmailUnavailable) => "requests-no-email",
     };
     render(&visitor, FormErrors::single(EMAIL, lang.text(key))).await
 }
@@ -161,7 +161,7 @@ pub(crate) async fn confirm(
         Err(ConfirmEmailChangeError::InvalidLink) => return Err(visitor.page.fail(PageErrorKind::InvalidLink)),
         Err(ConfirmEmailChangeError::AddressTaken) => FlashMessage::failure(lang.text("account-email-taken")),
         Err(ConfirmEmailChangeError::Update(_)) => FlashMessage::failure(lang.text("confirm-not-merged")),
-        Err(ConfirmEmailChangeError::EmailUnavailable) => FlashMessage::failure(lang.text("requests-no-mail")),
+        Err(ConfirmEmailChangeError::EmailUnavailable) => FlashMessage::failure(lang.text("requests-no-email")),
     };
     visitor.redirect_with_outcome("/account", outcome).await
 }

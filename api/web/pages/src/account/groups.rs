@@ -116,7 +116,7 @@ fn build_page(
         state: match item.state {
             GroupRequestState::Pending => lang.text("groups-pending"),
             GroupRequestState::Approved => lang.text("groups-approved"),
-            GroupRequestState::Rejected => lang.with("groups-refused", "reason", item.row.reason),
+            GroupRequestState::Rejected => lang.with("groups-rejected", "reason", item.row.reason),
         },
         waits: item.state == GroupRequestState::Pending,
     };
@@ -125,7 +125,7 @@ fn build_page(
     let shell = visitor.shell(view, MenuSection::OwnGroups)?;
     let message_key = match call.query.get("done") {
         Some("asked") => Some("groups-done-asked"),
-        Some("withdrawn") => Some("groups-done-withdrawn"),
+        Some("withdrawn") => Some("groups-done-revoked"),
         _ => None,
     };
     let requests = list_own(view, visitor.realm(), visitor.user_id(), &visitor.caller)?;

@@ -63,7 +63,7 @@ fn certificate_row(lang: Lang, identity: &Certificate, has_several: bool, now: T
     let warning = expires_at.and_then(|at| match at.checked_sub(now.seconds()) {
         None => Some(lang.text("account-certificate-ended")),
         Some(remaining) if remaining <= EXPIRY_WARNING_SECONDS => {
-            Some(lang.with("account-certificate-ends-soon", "span", time_format::format_duration(lang, remaining)))
+            Some(lang.with("account-certificate-ends-soon", "duration", time_format::format_duration(lang, remaining)))
         }
         Some(_) => None,
     });

@@ -65,7 +65,7 @@ pub(super) async fn leave(visitor: &AuthenticatedRequest, id: &str) -> Result<Re
         let subgroup_warning = (subgroups > 0).then(|| lang.with("groups-leave-below", "count", subgroups));
         let prompt = ConfirmationPrompt {
             title: lang.with("groups-leave-title", "group", name),
-            text: [Some(lang.text("groups-leave-words")), subgroup_warning]
+            text: [Some(lang.text("groups-leave-text")), subgroup_warning]
                 .iter()
                 .flatten()
                 .map(|text| plain(text))

@@ -45,7 +45,7 @@ async fn render_link_confirmation(
         title: lang.with("provider-link-title", "provider", identity.provider.as_str()),
         text: vec![message_with_two_texts(
             lang,
-            "provider-link-words",
+            "provider-link-text",
             ("name", identity.display_label()),
             ("user", &visitor.session.user().row.user_name),
         )],
@@ -95,7 +95,7 @@ pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Respons
     if visitor.is_redisplay() || !visitor.has_confirmed(fingerprint) {
         let prompt = ConfirmationPrompt {
             title: lang.text("account-login-remove-title"),
-            text: vec![message_with_text(lang, "account-login-remove-words", "issuer", &login.issuer)],
+            text: vec![message_with_text(lang, "account-login-remove-text", "issuer", &login.issuer)],
             submit: lang.text("account-identity-remove"),
             action: "/account/logins/remove".to_owned(),
             fields: [ISSUER, SUBJECT].map(|name| (name.to_owned(), submitted(name).to_owned())).into(),

@@ -162,7 +162,7 @@ async fn render(
     let page = ProfilePageContent {
         title: "profile-title",
         submit: "profile-save",
-        text: message_with_text(lang, "profile-words", "organisation", &layout::organisation_name(realm)),
+        text: message_with_text(lang, "profile-text", "organisation", &layout::organisation_name(realm)),
         inputs: fields.iter().map(|field| build_input(visitor, field)).collect(),
     };
     render_for_account(visitor, page, status_and_error, errors).await

@@ -40,7 +40,7 @@ impl SessionRow {
             active: if this || idle < 60 {
                 lang.text("account-session-now")
             } else {
-                lang.with("account-session-active", "span", time_format::format_duration(lang, idle))
+                lang.with("account-session-active", "duration", time_format::format_duration(lang, idle))
             },
         }
     }

@@ -88,7 +88,7 @@ fn success_message(visitor: &AuthenticatedRequest) -> Option<FlashMessage> {
         "joined" => "account-done-joined",
         "merged" => "account-done-merged",
         "profile" => "account-done-profile",
-        "rules" => "account-done-rules",
+        "rules" => "account-done-aup",
         _ => return None,
     };
     Some(FlashMessage::success(visitor.lang().text(key)))

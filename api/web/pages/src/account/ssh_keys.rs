@@ -48,7 +48,7 @@ async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Re
     ];
     let prompt = ConfirmationPrompt {
         title: lang.text("account-key-add"),
-        text: vec![plain(&lang.text("account-key-words"))],
+        text: vec![plain(&lang.text("account-key-text"))],
         inputs,
         errors,
         submit: lang.text("account-key-add"),

@@ -48,7 +48,7 @@ const fn role_message_key(role: Role) -> Option<&'static str> {
         Role::Administrator => "account-administrator",
         Role::Reader => "account-reader",
         Role::Auditor => "account-auditor",
-        Role::UserAdministrator => "account-people-administrator",
+        Role::UserAdministrator => "account-user-administrator",
         Role::ClientAdministrator => "account-client-administrator",
         Role::Manager(_) => return None,
     })

@@ -47,7 +47,7 @@ pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfChecke
         // The page does not reveal which user has linked it.
         Err(LinkIdentityError::Taken(_)) => "certificate-taken",
         Err(LinkIdentityError::TooMany(_)) => "certificate-too-many",
-        Err(_) => "certificate-refused",
+        Err(_) => "certificate-rejected",
     };
     let rejection = CertificateRejection::new(visit.lang, key, "not_linked");
     render_link_page(&visit, &origin, &session, Err((StatusCode::CONFLICT, rejection))).await
@@ -75,7 +75,7 @@ async fn render_link_page(
 ) -> Result<Response, PageError> {
     let text = CertificatePageText {
         title: "certificate-link-title",
-        question: visit.lang.with("certificate-link-words", "user", session.user().row.user_name.as_str()),
+        question: visit.lang.with("certificate-link-text", "user", session.user().row.user_name.as_str()),
         submit: "certificate-link-submit",
         other: (origin.url_for("/account"), "certificate-link-other"),
     };

@@ -33,7 +33,7 @@ impl CertificateRejection {
             "expired" => "certificate-expired",
             "revoked" => "certificate-revoked",
             "unknown_authority" => "certificate-unknown-authority",
-            _ => "certificate-refused",
+            _ => "certificate-rejected",
         };
         Self { detail: Some(error.to_string()), ..Self::new(lang, key, reason) }
     }
@@ -63,7 +63,7 @@ pub(super) fn validate_presented(
         Ok(presented) => match CertificateIdentity::from_presented(&presented.certificate) {
             Ok(identity) => return Ok(Ok(identity)),
             Err(error) => {
-                let rejection = CertificateRejection::new(lang, "certificate-refused", "malformed");
+                let rejection = CertificateRejection::new(lang, "certificate-rejected", "malformed");
                 CertificateRejection { detail: Some(error.to_string()), ..rejection }
             }
         },
@@ -79,6 +79,6 @@ pub(super) fn validate_presented(
 pub(crate) fn browser_certificate(visit: &PageRequest) -> Result<CertificateIdentity, String> {
     match validate_presented(visit) {
         Ok(result) => result.map_err(|(_, rejection)| rejection.text),
-        Err(_throttled) => Err(visit.lang.text("certificate-refused")),
+        Err(_throttled) => Err(visit.lang.text("certificate-rejected")),
     }
 }

@@ -144,7 +144,7 @@ async fn render_sign_in_page(
     let login = origin.url_for(&return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url));
     let expected = CertificatePageText {
         title: "certificate-sign-in-title",
-        question: visit.lang.with("certificate-sign-in-words", "user", user_name),
+        question: visit.lang.with("certificate-sign-in-text", "user", user_name),
         submit: "login-submit",
         other: (login, "certificate-sign-in-other"),
     };

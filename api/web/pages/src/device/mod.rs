@@ -148,7 +148,7 @@ async fn handle_user_code_error(
         UserCodeError::Denied(AuthorizeError::SecondFactorRequired) => {
             return Ok(page::see_other(&factor::step_up_url(&create_continuation(visit, entered).await?)));
         }
-        UserCodeError::Denied(_) => (StatusCode::FORBIDDEN, "device-refused"),
+        UserCodeError::Denied(_) => (StatusCode::FORBIDDEN, "device-rejected"),
     };
     render_code_entry(visit, status, "", Some(lang.text(key)), FormErrors::empty()).await
 }

@@ -120,11 +120,11 @@ fn describe_origin(visit: &PageRequest, prompt: &DeviceConsentPrompt, now: Times
     let lang = visit.lang;
     let ago = format_duration(lang, (now.0.saturating_sub(prompt.requested_ms) / 1000).max(1));
     match prompt.address.map(|ip| (ip.to_canonical(), visit.call.context.client_ip())) {
-        None => message_with_text(lang, "device-came", "span", &ago),
+        None => message_with_text(lang, "device-came", "duration", &ago),
         Some((ip, browser_ip)) => {
             let is_same_ip = browser_ip.is_some_and(|browser_ip| browser_ip.to_canonical() == ip);
             let key = if is_same_ip { "device-came-from-here" } else { "device-came-from-elsewhere" };
-            message_with_two_texts(lang, key, ("span", &ago), ("address", &ip.to_string()))
+            message_with_two_texts(lang, key, ("duration", &ago), ("address", &ip.to_string()))
         }
     }
 }

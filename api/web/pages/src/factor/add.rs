@@ -64,7 +64,7 @@ async fn render(
     };
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let is_voluntary = matches!(sign_in.pending.record.purpose(), Ok(SignInPurpose::NewFactor));
-    let message_key = if is_voluntary { "factor-add-words" } else { "factor-required-words" };
+    let message_key = if is_voluntary { "factor-add-text" } else { "factor-required-text" };
     let chars: Vec<char> = seed.reveal().chars().collect();
     let template = AddFactorPage {
         text: message_with_text(visit.lang, message_key, "user", &user.row.user_name),

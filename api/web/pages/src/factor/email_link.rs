@@ -41,7 +41,7 @@ pub(super) async fn render(
 ) -> Result<Response, PageError> {
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let template = FactorEmailPage {
-        text: message_with_text(visit.lang, "factor-required-words", "user", &sign_in.pending.user.row.user_name),
+        text: message_with_text(visit.lang, "factor-required-text", "user", &sign_in.pending.user.row.user_name),
         error,
         sent: visit.call.query.has("sent"),
         csrf: visit.bind_csrf_to(&sign_in.token).await?.proof,
@@ -64,8 +64,8 @@ pub(crate) async fn send(services: Services, call: PageCall) -> Result<Response,
     });
     let (status, key) = match result.await? {
         Ok(()) | Err(FactorLinkError::NoPendingSignIn) => return Ok(page::see_other("/login/factor/new?sent=true")),
-        Err(FactorLinkError::RateLimited) => (StatusCode::TOO_MANY_REQUESTS, "factor-mail-too-many"),
-        Err(FactorLinkError::EmailUnavailable) => (StatusCode::CONFLICT, "factor-mail-failed"),
+        Err(FactorLinkError::RateLimited) => (StatusCode::TOO_MANY_REQUESTS, "factor-email-too-many"),
+        Err(FactorLinkError::EmailUnavailable) => (StatusCode::CONFLICT, "factor-email-failed"),
     };
     render(&visit, &sign_in, (status, Some(visit.lang.text(key)))).await
 }
@@ -97,7 +97,7 @@ pub(crate) async fn open(
     let lang = visit.lang;
     let message = PageMessage {
         title: lang.text("factor-add"),
-        text: vec![plain(&lang.text("factor-mail-elsewhere"))],
+        text: vec![plain(&lang.text("factor-email-elsewhere"))],
         next: Some(("/login".to_owned(), lang.text("login-title"))),
     };
     message::render(&visit, StatusCode::GONE, message).await

@@ -112,7 +112,7 @@ async fn handle_rejection(visitor: &AuthenticatedRequest, reason: ChangeFactorEr
 /// Handles `POST /account/factors/remove`.
 pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let messages = ["factor-remove-title", "factor-remove-words", "account-identity-remove"];
+    let messages = ["factor-remove-title", "factor-remove-text", "account-identity-remove"];
     require_confirmation(&visitor, "/account/factors/remove", messages).await?;
     let selector = match visitor.form().get(FACTOR_FIELD).unwrap_or_default() {
         APP => FactorSelector::App,
@@ -135,7 +135,7 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
 /// Handles `POST /account/recovery-codes`.
 pub(crate) async fn renew_recovery_codes(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = AuthenticatedRequest::for_form(services, call).await?;
-    let messages = ["factor-renew-title", "factor-renew-words", "factor-renew"];
+    let messages = ["factor-renew-title", "factor-renew-text", "factor-renew"];
     require_confirmation(&visitor, "/account/recovery-codes", messages).await?;
     let codes = RecoveryCodes::from_random(&visitor.page.random()?);
     let result = visitor.transact(|tx| {

@@ -147,7 +147,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             login::record_rejection(&visit, RejectionKind::SignIn, None);
             let key = match reason {
                 PasskeySignInError::InvalidResponse(error) => passkey_form::error_message_key(error),
-                PasskeySignInError::UserBlocked(_) => "factor-passkey-refused",
+                PasskeySignInError::UserBlocked(_) => "factor-passkey-rejected",
             };
             render(&visit, return_target, (StatusCode::FORBIDDEN, Some(visit.lang.text(key)))).await
         }

@@ -105,6 +105,6 @@ pub(super) const fn error_message_key(error: PasskeyError) -> &'static str {
         | PasskeyError::WrongOrigin
         | PasskeyError::UserNotPresent
         | PasskeyError::InvalidSignature
-        | PasskeyError::UnknownCredential => "factor-passkey-refused",
+        | PasskeyError::UnknownCredential => "factor-passkey-rejected",
     }
 }

@@ -57,7 +57,7 @@ async fn render(
     };
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let template = VerifyFactorPage {
-        text: message_with_text(lang, "factor-words", "user", &sign_in.pending.user.row.user_name),
+        text: message_with_text(lang, "factor-text", "user", &sign_in.pending.user.row.user_name),
         error,
         errors,
         csrf: visit.bind_csrf_to(&sign_in.token).await?.proof,

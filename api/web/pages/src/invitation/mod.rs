@@ -86,7 +86,7 @@ fn render_introduction(lang: Lang, invite: &ResolvedInvitation, organisation: &s
             let name = display_name(inviter);
             message_with_two_texts(lang, "invitation-from", ("inviter", &name), ("organisation", organisation))
         }
-        None => message_with_text(lang, "invitation-words", "organisation", organisation),
+        None => message_with_text(lang, "invitation-text", "organisation", organisation),
     }
 }
 

@@ -73,7 +73,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     match signed {
         Ok(()) => finish(&visit, &next_token, step.next.as_ref()).await,
         Err(SignAupStepError::SigningFailed(SignAupError::VersionChanged)) => {
-            let error = Some(visit.lang.text("rules-changed"));
+            let error = Some(visit.lang.text("aup-changed"));
             render_form(&visit, &step, (StatusCode::CONFLICT, error)).await
         }
         Err(_) => Err(visit.fail(PageErrorKind::Stale)),

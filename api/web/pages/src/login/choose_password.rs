@@ -41,7 +41,7 @@ async fn render(
         title: "login-choose-title",
         text: message_with_two_texts(
             visit.lang,
-            "login-choose-words",
+            "login-choose-text",
             ("user", user_name),
             ("organisation", &organisation),
         ),

@@ -44,10 +44,10 @@ async fn render(
     let request = step.next.as_ref().and_then(ReturnTarget::request);
     let page = ProfilePageContent {
         title: "profile-missing-title",
-        submit: "profile-go-on",
+        submit: "profile-resume",
         text: message_with_text(
             lang,
-            "profile-missing-words",
+            "profile-missing-text",
             "organisation",
             &layout::organisation_name(&visit.call.realm),
         ),

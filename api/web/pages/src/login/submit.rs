@@ -107,7 +107,7 @@ async fn reject(
             (StatusCode::SERVICE_UNAVAILABLE, lang.text("provider-directory-down"), SignInOutcome::Unavailable)
         }
         LoginError::Denied(_) | LoginError::RealmNotFound => {
-            (StatusCode::FORBIDDEN, lang.text("login-refused"), SignInOutcome::Rejected)
+            (StatusCode::FORBIDDEN, lang.text("login-rejected"), SignInOutcome::Rejected)
         }
     };
     visit.services.metrics.record_sign_in(outcome);

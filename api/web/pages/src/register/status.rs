@@ -60,7 +60,7 @@ fn describe_status(lang: Lang, linked: &LinkedRegistration, organisation: &str, 
     let render_message = |key| message_with_text(lang, key, "organisation", organisation);
     match linked.status {
         RequestStatus::New => {
-            StatusText { title: "confirm-title", text: vec![render_message("confirm-words")], next: None }
+            StatusText { title: "confirm-title", text: vec![render_message("confirm-text")], next: None }
         }
         RequestStatus::Confirmed => {
             let since = lang.with("confirm-since", "day", time_format::format_date(lang, row.created_ms).text);
@@ -81,7 +81,7 @@ fn describe_status(lang: Lang, linked: &LinkedRegistration, organisation: &str, 
             StatusText { title: "confirm-approved-title", text: paragraphs, next: Some((url, lang.text(label_key))) }
         }
         RequestStatus::Rejected => {
-            StatusText { title: "confirm-refused-title", text: vec![render_message("confirm-refused")], next: None }
+            StatusText { title: "confirm-rejected-title", text: vec![render_message("confirm-rejected")], next: None }
         }
     }
 }

@@ -83,7 +83,7 @@ pub(crate) fn to_form_errors(
         "erased" => "register-ask",
         "too-many" => "register-too-many",
         "outbox-full" => "shell-busy",
-        _ => "register-refused",
+        _ => "register-rejected",
     };
     if scim == Some("certificates") {
         return (Some(lang.text("register-needs-certificate")), FormErrors::empty());

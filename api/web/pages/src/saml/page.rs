@@ -30,7 +30,7 @@ pub(crate) async fn render_rejection(
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
     let message = PageMessage {
-        title: lang.text("saml-refused-title"),
+        title: lang.text("saml-rejected-title"),
         text: vec![plain(&lang.text(message_key)), Safe(format!("<code lang=\"en\">{}</code>", escape_text(reason)))],
         next: Some(("/login".to_owned(), lang.text("login-title"))),
     };

@@ -4,7 +4,7 @@ account-user-name = Benutzername
 account-name = Name
 account-email = E-Mail
 account-email-change = E-Mail-Adresse ändern
-account-email-words = Sie bekommen einen Link an die neue Adresse. Bis Sie ihn öffnen, gilt { $address }.
+account-email-text = Sie bekommen einen Link an die neue Adresse. Bis Sie ihn öffnen, gilt { $address }.
 account-email-first = Sie bekommen einen Link an die Adresse. Sie gilt, sobald Sie ihn öffnen.
 account-email-new = Wie lautet Ihre neue E-Mail-Adresse?
 account-email-submit = Link senden
@@ -24,7 +24,7 @@ account-authorities = Rolle
 account-administrator = Administration
 account-reader = Lesezugriff: sieht hier alles und ändert nichts
 account-auditor = Revision: sieht hier alles und was geschah, und ändert nichts
-account-people-administrator = Administration von Personen und Gruppen
+account-user-administrator = Administration von Personen und Gruppen
 account-client-administrator = Administration von Anwendungen
 account-sign-out = Abmelden
 
@@ -41,7 +41,7 @@ account-identity-since = Hinzugefügt am
 account-identity-remove = Entfernen
 
 account-key-add = SSH-Schlüssel hinzufügen
-account-key-words = Rechner, die Ihr Konto hier kennen, lassen Sie damit hinein.
+account-key-text = Rechner, die Ihr Konto hier kennen, lassen Sie damit hinein.
 account-key-key = Ihr öffentlicher Schlüssel
 account-key-hint = Die Zeile in der Datei, deren Name auf .pub endet, zum Beispiel id_ed25519.pub.
 account-key-name = Wie heißt er?
@@ -55,7 +55,7 @@ account-key-added = Der SSH-Schlüssel { $fingerprint } ist hinzugefügt.
 account-key-removed = Der SSH-Schlüssel { $fingerprint } ist entfernt.
 
 account-login-remove-title = Diese verknüpfte Anmeldung entfernen?
-account-login-remove-words = Ihr Konto bei { $issuer } gehört dann nicht mehr zu Ihrem Konto hier. Nur die Administration kann es wieder verknüpfen.
+account-login-remove-text = Ihr Konto bei { $issuer } gehört dann nicht mehr zu Ihrem Konto hier. Nur die Administration kann es wieder verknüpfen.
 account-login-removed = Die verknüpfte Anmeldung ist entfernt.
 account-login-last = Sie könnten sich nicht mehr anmelden: Das ist der einzige Weg in Ihr Konto. Setzen Sie zuerst ein Passwort.
 
@@ -70,11 +70,11 @@ account-session-address = Adresse
 account-session-began = Angemeldet am
 account-session-seen = Zuletzt benutzt am
 account-session-now = gerade aktiv
-account-session-active = vor { $span } aktiv
+account-session-active = vor { $duration } aktiv
 account-session-unknown = Ein unbekanntes Programm
 account-session-end = Beenden
 account-session-end-all = Überall abmelden
-account-session-end-all-words = Beendet jede Sitzung, auch diese, und jedes Token, das Anwendungen in Ihrem Namen haben.
+account-session-end-all-text = Beendet jede Sitzung, auch diese, und jedes Token, das Anwendungen in Ihrem Namen haben.
 
 account-password = Passwort
 account-password-change = Passwort ändern
@@ -84,15 +84,15 @@ account-password-current = Jetziges Passwort
 account-password-new = Neues Passwort
 account-password-again = Neues Passwort, noch einmal
 account-password-submit = Passwort ändern
-account-password-words = Das meldet Sie überall ab und beendet jedes Token, das Anwendungen in Ihrem Namen haben.
+account-password-text = Das meldet Sie überall ab und beendet jedes Token, das Anwendungen in Ihrem Namen haben.
 
 account-certificate-ended = Dieses Zertifikat ist abgelaufen. Verknüpfen Sie das erneuerte.
-account-certificate-ends-soon = Dieses Zertifikat endet in { $span }. Erneuern Sie es und melden Sie sich einmal mit dem neuen an.
+account-certificate-ends-soon = Dieses Zertifikat endet in { $duration }. Erneuern Sie es und melden Sie sich einmal mit dem neuen an.
 account-certificate-link = Zertifikat dieses Browsers verknüpfen
 account-certificate-last = Sie könnten sich nicht mehr anmelden: Dieses Zertifikat ist der einzige Weg in Ihr Konto. Setzen Sie zuerst ein Passwort oder verknüpfen Sie ein anderes Zertifikat.
 
 account-data = Ihre Daten
-account-data-words = Alles, was hier über Sie gespeichert ist, als Datei, die auch Programme lesen können (JSON). Wenn es gelöscht werden soll, wenden Sie sich an die Administration.
+account-data-text = Alles, was hier über Sie gespeichert ist, als Datei, die auch Programme lesen können (JSON). Wenn es gelöscht werden soll, wenden Sie sich an die Administration.
 account-data-download = Herunterladen
 
 account-done-session = Die Sitzung ist beendet.

@@ -1,7 +1,7 @@
 # Second factors: asking for one, adding one, passkeys, recovery codes, and the account's list.
 factor-heading = Zweiter Faktor
 factor-title = Bestätigen Sie, dass Sie es sind
-factor-words = Das Konto { $user } hat einen zweiten Faktor.
+factor-text = Das Konto { $user } hat einen zweiten Faktor.
 factor-code = Sechsstelliger Code aus Ihrer Authenticator-App
 factor-submit = Bestätigen
 factor-code-wrong = Dieser Code stimmt nicht. Geben Sie den ein, den die App jetzt zeigt, und prüfen Sie die Uhr Ihres Telefons.
@@ -12,36 +12,36 @@ factor-ask = Kein Wiederherstellungscode? Bitten Sie { $contact }, Ihre zweiten 
 factor-ask-general = Kein Wiederherstellungscode? Bitten Sie die Administration von { $organisation }, Ihre zweiten Faktoren zu entfernen.
 
 factor-add = Zweiten Faktor hinzufügen
-factor-add-words = Mit einem zweiten Faktor reicht ein gestohlenes Passwort nicht, um sich als { $user } anzumelden.
-factor-required-words = Um fortzufahren, braucht das Konto { $user } einen zweiten Faktor.
+factor-add-text = Mit einem zweiten Faktor reicht ein gestohlenes Passwort nicht, um sich als { $user } anzumelden.
+factor-required-text = Um fortzufahren, braucht das Konto { $user } einen zweiten Faktor.
 factor-not-now = Jetzt nicht
 factor-added = Der zweite Faktor ist hinzugefügt.
 factor-app = Authenticator-App
-factor-app-words = Scannen Sie das Bild mit einer Authenticator-App, und geben Sie den Code ein, den sie zeigt.
+factor-app-text = Scannen Sie das Bild mit einer Authenticator-App, und geben Sie den Code ein, den sie zeigt.
 factor-app-replaces = Die neue App ersetzt Ihre bisherige. Bis Sie ihren Code eingeben, gilt die bisherige weiter.
 factor-app-qr = QR-Code für eine Authenticator-App
 factor-app-key = Oder geben Sie diesen Schlüssel in die App ein:
 factor-app-add = App hinzufügen
 
-factor-mail-words = Zuerst schicken wir einen Link an Ihre E-Mail-Adresse, um sicherzugehen, dass das Konto Ihnen gehört.
-factor-mail-send = Link schicken
-factor-mail-sent = Der Link ist unterwegs. Öffnen Sie ihn innerhalb von zehn Minuten in diesem Browser.
-factor-mail-too-many = Es wurden zu viele E-Mails angefordert. Versuchen Sie es in einer Stunde wieder.
-factor-mail-failed = An Ihre Adresse kann gerade keine E-Mail geschickt werden. Versuchen Sie es später wieder, oder fragen Sie die Administration.
-factor-mail-elsewhere = Dieser Link gilt einmal, für zehn Minuten und nur in dem Browser, in dem Sie ihn angefordert haben. Kopieren Sie ihn dorthin, oder melden Sie sich hier an und fordern Sie einen neuen an.
+factor-email-text = Zuerst schicken wir einen Link an Ihre E-Mail-Adresse, um sicherzugehen, dass das Konto Ihnen gehört.
+factor-email-send = Link schicken
+factor-email-sent = Der Link ist unterwegs. Öffnen Sie ihn innerhalb von zehn Minuten in diesem Browser.
+factor-email-too-many = Es wurden zu viele E-Mails angefordert. Versuchen Sie es in einer Stunde wieder.
+factor-email-failed = An Ihre Adresse kann gerade keine E-Mail geschickt werden. Versuchen Sie es später wieder, oder fragen Sie die Administration.
+factor-email-elsewhere = Dieser Link gilt einmal, für zehn Minuten und nur in dem Browser, in dem Sie ihn angefordert haben. Kopieren Sie ihn dorthin, oder melden Sie sich hier an und fordern Sie einen neuen an.
 
 factor-passkey = Passkey
-factor-passkey-words = Ihr Telefon, Ihr Computer oder ein Sicherheitsschlüssel. Eine gefälschte Seite kann ihn nicht benutzen.
+factor-passkey-text = Ihr Telefon, Ihr Computer oder ein Sicherheitsschlüssel. Eine gefälschte Seite kann ihn nicht benutzen.
 factor-passkey-label = Sein Name, etwa „Laptop“ (freiwillig)
 factor-passkey-alone = Allein damit anmelden, ohne mein Passwort
 factor-passkey-add = Passkey hinzufügen
 factor-passkey-use = Passkey benutzen
 factor-passkey-sign-in = Mit einem Passkey anmelden
-factor-passkey-sign-in-words = Mit einem Passkey, den Sie Ihrem Konto hinzugefügt haben. Ihr Gerät fragt nach PIN, Finger oder Gesicht.
+factor-passkey-sign-in-text = Mit einem Passkey, den Sie Ihrem Konto hinzugefügt haben. Ihr Gerät fragt nach PIN, Finger oder Gesicht.
 factor-passkey-password = Mit einem Passwort anmelden
 factor-passkey-unsupported = Passkeys brauchen JavaScript und einen Browser, der sie kennt.
 factor-passkey-cancelled = Der Passkey wurde abgebrochen, oder dieses Gerät hat keinen passenden. Sie können es noch einmal versuchen.
-factor-passkey-refused = Dieser Passkey ist hier nicht bekannt, oder das Konto kann nicht benutzt werden.
+factor-passkey-rejected = Dieser Passkey ist hier nicht bekannt, oder das Konto kann nicht benutzt werden.
 factor-passkey-not-alone = Dieser Passkey reicht allein nicht. Melden Sie sich mit Ihrem Passwort an, und benutzen Sie ihn danach.
 factor-passkey-key = Dieses Gerät erzeugt eine Art von Schlüssel, die nicht unterstützt wird. Nehmen Sie ein anderes oder eine App.
 factor-passkey-known = Diesen Passkey haben Sie schon hinzugefügt.
@@ -49,7 +49,7 @@ factor-passkey-too-many = Sie haben schon so viele Passkeys, wie möglich sind. 
 factor-passkey-bad-label = Der Name des Passkeys ist zu lang oder enthält Zeichen, die sich nicht darstellen lassen.
 
 factor-recovery-title = Ihre Wiederherstellungscodes
-factor-recovery-words = Wenn Sie Ihr Gerät verlieren, ersetzt jeder dieser Codes es einmal. Drucken Sie sie aus, oder legen Sie sie in einen Passwortmanager. Sie werden nur jetzt gezeigt.
+factor-recovery-text = Wenn Sie Ihr Gerät verlieren, ersetzt jeder dieser Codes es einmal. Drucken Sie sie aus, oder legen Sie sie in einen Passwortmanager. Sie werden nur jetzt gezeigt.
 factor-recovery-saved = Ich habe sie gesichert
 factor-recovery-code = Wiederherstellungscode
 factor-recovery-submit = Wiederherstellungscode benutzen
@@ -60,12 +60,12 @@ factor-recovery-left = { $count ->
 }
 factor-renew = Neue Wiederherstellungscodes erzeugen
 factor-renew-title = Neue Wiederherstellungscodes erzeugen?
-factor-renew-words = Ihre bisherigen Codes gelten dann nicht mehr.
+factor-renew-text = Ihre bisherigen Codes gelten dann nicht mehr.
 
 factor-none = Sie haben keinen: Wer Ihr Passwort kennt, kann sich als Sie anmelden.
 factor-alone = meldet allein an
 factor-remove-title = Diesen zweiten Faktor entfernen?
-factor-remove-words = Sie können sich damit nicht mehr anmelden. Ist es Ihr letzter, verfallen auch Ihre Wiederherstellungscodes, und Ihr Passwort allein öffnet Ihr Konto.
+factor-remove-text = Sie können sich damit nicht mehr anmelden. Ist es Ihr letzter, verfallen auch Ihre Wiederherstellungscodes, und Ihr Passwort allein öffnet Ihr Konto.
 factor-removed = Der zweite Faktor ist entfernt.
 factor-last = Sie müssen einen zweiten Faktor haben. Fügen Sie einen anderen hinzu, bevor Sie diesen entfernen.
 factor-again = Sie haben sich neu angemeldet. Noch ist nichts geändert: Jetzt können Sie es tun.

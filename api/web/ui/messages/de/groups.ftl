@@ -4,7 +4,7 @@ groups-managed = Sie verwalten sie
 groups-until = Letzter Tag
 groups-leave = Verlassen
 groups-leave-title = { $group } verlassen?
-groups-leave-words = Sie verlieren, was Mitglieder dürfen. Um zurückzukommen, müssen Sie alle fragen, die sich um die Gruppe kümmern.
+groups-leave-text = Sie verlieren, was Mitglieder dürfen. Um zurückzukommen, müssen Sie alle fragen, die sich um die Gruppe kümmern.
 groups-leave-below =
     { $count ->
         [one] Sie verlassen auch die Gruppe darunter, in der Sie sind.
@@ -15,7 +15,7 @@ groups-left = Sie sind nicht mehr in { $group }.
 groups-leave-mandatory = Sie können { $group } nicht selbst verlassen, weil für die Mitglieder Einschränkungen gelten. Wenden Sie sich an die Gruppenleitung oder die Administration.
 groups-leave-from-source = Ihre Mitgliedschaft in { $group } stammt von dem Dienst, der Ihr Konto verwaltet. Sie muss dort beendet werden.
 groups-title = In eine Gruppe
-groups-words = Wer sich um die Gruppe kümmert, entscheidet. Die Antwort sehen Sie auf dieser Seite.
+groups-text = Wer sich um die Gruppe kümmert, entscheidet. Die Antwort sehen Sie auf dieser Seite.
 groups-group = Gruppe
 groups-group-hint = Ihr ganzer Name, zum Beispiel array/pulsars.
 groups-notes = Warum möchten Sie in die Gruppe?
@@ -30,10 +30,10 @@ groups-too-early = Das geht noch nicht: Die Server der Organisation werden gerad
 groups-own = Ihre Anfragen
 groups-pending = Jemand muss entscheiden.
 groups-approved = Sie sind in der Gruppe.
-groups-refused = Sie wurden nicht aufgenommen: { $reason }
-groups-withdraw = Zurückziehen
+groups-rejected = Sie wurden nicht aufgenommen: { $reason }
+groups-revoke = Zurückziehen
 groups-done-asked = Wer sich um die Gruppe kümmert, wird entscheiden.
-groups-done-withdrawn = Die Anfrage ist zurückgezogen.
+groups-done-revoked = Die Anfrage ist zurückgezogen.
 
 group-requests-title = Wer in eine Gruppe möchte
 group-requests-count =
@@ -57,7 +57,7 @@ group-requests-reason-hint = Das liest die Person.
 group-requests-no-reason = Nennen Sie den Grund: Die Person erfährt ihn.
 group-requests-approve = Aufnehmen
 group-requests-approved = { $name } ist in der Gruppe { $group }.
-group-requests-refused = { $name } wurde nicht in die Gruppe { $group } aufgenommen.
+group-requests-rejected = { $name } wurde nicht in die Gruppe { $group } aufgenommen.
 group-requests-still = { $name } wartet weiter auf die Gruppe { $group }. Darüber entscheidet nur die Administration, oder der Tag ist vorbei.
 group-requests-gone = Eine Anfrage ist nicht mehr da: Die Person hat sie zurückgezogen.
 

@@ -1,5 +1,5 @@
 # Einmal-Links.
 link-title-administrator = Willkommen in der Administration
 link-title-password = Passwort setzen
-link-words = Hier erhält das Konto { $user } bei { $organisation } sein Passwort. Dieser Link funktioniert einmal.
+link-text = Hier erhält das Konto { $user } bei { $organisation } sein Passwort. Dieser Link funktioniert einmal.
 link-submit = Passwort setzen

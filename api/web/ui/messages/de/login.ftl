@@ -4,7 +4,7 @@ login-for = weiter zu { $client }
 login-username = Benutzername oder E-Mail-Adresse
 login-password = Passwort
 login-submit = Anmelden
-login-refused = Benutzername oder Passwort stimmen nicht, oder das Konto kann nicht benutzt werden.
+login-rejected = Benutzername oder Passwort stimmen nicht, oder das Konto kann nicht benutzt werden.
 login-signed-out = Sie sind abgemeldet.
 login-password-set = Ihr Passwort ist gesetzt. Sie können sich jetzt damit anmelden.
 login-again = Bitte melden Sie sich noch einmal an, bevor Sie ändern, wie Sie sich anmelden.
@@ -17,7 +17,7 @@ login-no-account = Noch kein Konto?
 login-register = Registrieren
 
 login-choose-title = Wählen Sie Ihr eigenes Passwort
-login-choose-words = Das Passwort des Kontos { $user } bei { $organisation } ist vorläufig. Wählen Sie eines, das sonst niemand kennt, dann geht es weiter.
+login-choose-text = Das Passwort des Kontos { $user } bei { $organisation } ist vorläufig. Wählen Sie eines, das sonst niemand kennt, dann geht es weiter.
 
 logout-title = Abmelden
 logout-ask = Möchten Sie sich bei { $organisation } abmelden?

@@ -8,7 +8,7 @@ menu-own-groups = Ihre Gruppen
 menu-own-applications = Ihre Anwendungen
 menu-overview = Übersicht
 menu-requests = Anfragen
-menu-people = Personen
+menu-users = Personen
 menu-groups = Gruppen
 menu-applications = Anwendungen
 menu-access = Zugriffsregeln
@@ -22,7 +22,7 @@ outcome-undo = Rückgängig machen
 question-back = Zurück
 
 kept-title = Sie wurden abgemeldet
-kept-words = Es wurde noch nichts gespeichert. Was Sie eingegeben haben, ist noch da.
+kept-text = Es wurde noch nichts gespeichert. Was Sie eingegeben haben, ist noch da.
 kept-login = In einem neuen Tab anmelden
 kept-on = Zurück zum Formular
 

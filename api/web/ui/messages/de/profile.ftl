@@ -1,11 +1,11 @@
 # Was Menschen in ihrem eigenen Profil ausfüllen.
 profile-title = Ihre Angaben
-profile-words = Bei { $organisation } ändern Sie diese Angaben selbst. Anwendungen, die Sie nutzen, zeigen sie vielleicht.
+profile-text = Bei { $organisation } ändern Sie diese Angaben selbst. Anwendungen, die Sie nutzen, zeigen sie vielleicht.
 profile-save = Speichern
 profile-changed = Jemand hat dies inzwischen geändert, in „{ $value }“. Hier steht, was Sie geschrieben haben: Speichern Sie es noch einmal, oder berichtigen Sie es.
 profile-again = Jemand hat Ihr Konto inzwischen geändert. Sehen Sie Ihre Angaben durch, und speichern Sie sie noch einmal.
 profile-missing-title = Noch etwas
-profile-missing-words = { $organisation } muss dies von Ihnen wissen. Dann geht es weiter.
-profile-go-on = Speichern und weiter
+profile-missing-text = { $organisation } muss dies von Ihnen wissen. Dann geht es weiter.
+profile-resume = Speichern und weiter
 account-profile = Angaben ändern
 account-done-profile = Ihre Angaben sind gespeichert.

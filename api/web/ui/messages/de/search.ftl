@@ -1,6 +1,6 @@
 # Die Suche im Kopf jeder Seite.
 search-title = Jemanden oder etwas finden
-search-words = Name, Adresse oder Gruppe
+search-text = Name, Adresse oder Gruppe
 search-none = Nichts, was Sie sehen dürfen, hat diese Wörter im Namen.
 search-groups =
     { $count ->
@@ -12,6 +12,6 @@ search-applications =
         [one] 1 Anwendung
        *[other] { $number } Anwendungen
     }
-search-all-people = Alle diese Personen zeigen
+search-all-users = Alle diese Personen zeigen
 search-all-groups = Alle diese Gruppen zeigen
 search-all-applications = Alle diese Anwendungen zeigen

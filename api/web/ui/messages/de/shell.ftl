@@ -1,7 +1,7 @@
 # Um jede Seite herum.
 shell-logo = Logo von { $organisation }
 shell-errors = Bitte prüfen Sie:
-shell-try-later = Zu viele Versuche. Versuchen Sie es in { $span } noch einmal.
+shell-try-later = Zu viele Versuche. Versuchen Sie es in { $duration } noch einmal.
 shell-expired = Dieses Formular war abgelaufen. Bitte geben Sie Ihr Passwort noch einmal ein.
 shell-busy = Gerade ist viel zu tun. Bitte versuchen Sie es gleich noch einmal.
 shell-failed = Fehler:

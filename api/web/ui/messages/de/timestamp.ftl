@@ -1,7 +1,7 @@
 # Zeitpunkte und Zeitspannen.
-moment-day = { $day }. { $month } { $year }
-moment-minute = { $day }. { $month } { $year }, { $time } Uhr (UTC)
-moment-month =
+time-day = { $day }. { $month } { $year }
+time-minute = { $day }. { $month } { $year }, { $time } Uhr (UTC)
+time-month =
     { $month ->
         [1] Januar
         [2] Februar
@@ -18,22 +18,22 @@ moment-month =
     }
 
 # Jede setzt „in …“ und „vor …“ fort.
-span-seconds =
+duration-seconds =
     { $count ->
         [one] 1 Sekunde
        *[other] { $count } Sekunden
     }
-span-minutes =
+duration-minutes =
     { $count ->
         [one] 1 Minute
        *[other] { $count } Minuten
     }
-span-hours =
+duration-hours =
     { $count ->
         [one] 1 Stunde
        *[other] { $count } Stunden
     }
-span-days =
+duration-days =
     { $count ->
         [one] 1 Tag
        *[other] { $count } Tagen

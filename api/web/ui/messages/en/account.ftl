@@ -4,7 +4,7 @@ account-user-name = User name
 account-name = Name
 account-email = E-mail
 account-email-change = Change your e-mail address
-account-email-words = You get a link at the new address. Until you open it, { $address } counts.
+account-email-text = You get a link at the new address. Until you open it, { $address } counts.
 account-email-first = You get a link at the address. It counts once you open it.
 account-email-new = What is your new e-mail address?
 account-email-submit = Send the link
@@ -24,7 +24,7 @@ account-authorities = Role
 account-administrator = Administrator
 account-reader = Reader: may see everything here, and change nothing
 account-auditor = Auditor: may see everything here and what happened, and change nothing
-account-people-administrator = Administrator of people and groups
+account-user-administrator = Administrator of people and groups
 account-client-administrator = Administrator of applications
 account-sign-out = Sign out
 
@@ -41,7 +41,7 @@ account-identity-since = Added
 account-identity-remove = Remove
 
 account-key-add = Add an SSH key
-account-key-words = Computers that know your account here let you in by it.
+account-key-text = Computers that know your account here let you in by it.
 account-key-key = Your public key
 account-key-hint = The line in the file whose name ends in .pub, such as id_ed25519.pub.
 account-key-name = What is it called?
@@ -55,7 +55,7 @@ account-key-added = The SSH key { $fingerprint } is added.
 account-key-removed = The SSH key { $fingerprint } is removed.
 
 account-login-remove-title = Remove this linked login?
-account-login-remove-words = Your account at { $issuer } will no longer belong to your account here. Only an administrator can link it again.
+account-login-remove-text = Your account at { $issuer } will no longer belong to your account here. Only an administrator can link it again.
 account-login-removed = The linked login is removed.
 account-login-last = You could not sign in any more: this login is the only way into your account. Set a password first.
 
@@ -70,11 +70,11 @@ account-session-address = Address
 account-session-began = Signed in
 account-session-seen = Last used
 account-session-now = active now
-account-session-active = active { $span } ago
+account-session-active = active { $duration } ago
 account-session-unknown = An unknown program
 account-session-end = End
 account-session-end-all = Sign out everywhere
-account-session-end-all-words = Ends every session, this one too, and every token that applications hold in your name.
+account-session-end-all-text = Ends every session, this one too, and every token that applications hold in your name.
 
 account-password = Password
 account-password-change = Change your password
@@ -84,15 +84,15 @@ account-password-current = Current password
 account-password-new = New password
 account-password-again = New password, again
 account-password-submit = Change password
-account-password-words = Changing it signs you out everywhere and ends every token that applications hold in your name.
+account-password-text = Changing it signs you out everywhere and ends every token that applications hold in your name.
 
 account-certificate-ended = This certificate has expired. Link the renewed one.
-account-certificate-ends-soon = This certificate ends in { $span }. Renew it, and sign in once with the new one.
+account-certificate-ends-soon = This certificate ends in { $duration }. Renew it, and sign in once with the new one.
 account-certificate-link = Link the certificate of this browser
 account-certificate-last = You could not sign in any more: this certificate is the only way into your account. Set a password or link another certificate first.
 
 account-data = Your data
-account-data-words = Everything that is held of you here, as a file that programs can read (JSON). Ask an administrator if it is to be erased.
+account-data-text = Everything that is held of you here, as a file that programs can read (JSON). Ask an administrator if it is to be erased.
 account-data-download = Download
 
 account-done-session = The session is ended.

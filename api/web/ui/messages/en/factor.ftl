@@ -1,7 +1,7 @@
 # Second factors: asking for one, adding one, passkeys, recovery codes, and the account's list.
 factor-heading = Second factor
 factor-title = Confirm that it is you
-factor-words = The account { $user } has a second factor.
+factor-text = The account { $user } has a second factor.
 factor-code = Six-digit code from your authenticator app
 factor-submit = Confirm
 factor-code-wrong = This code is not right. Enter the one that the app shows now, and check the clock of your phone.
@@ -12,36 +12,36 @@ factor-ask = No recovery code? Ask { $contact } to remove your second factors.
 factor-ask-general = No recovery code? Ask an administrator of { $organisation } to remove your second factors.
 
 factor-add = Add a second factor
-factor-add-words = With a second factor, a stolen password is not enough to sign in as { $user }.
-factor-required-words = To go on, the account { $user } needs a second factor.
+factor-add-text = With a second factor, a stolen password is not enough to sign in as { $user }.
+factor-required-text = To go on, the account { $user } needs a second factor.
 factor-not-now = Not now
 factor-added = The second factor is added.
 factor-app = Authenticator app
-factor-app-words = Scan the picture with an authenticator app, and enter the code that it shows.
+factor-app-text = Scan the picture with an authenticator app, and enter the code that it shows.
 factor-app-replaces = The new app replaces the one that you have. Until you enter its code, the old one goes on working.
 factor-app-qr = QR code for an authenticator app
 factor-app-key = Or type this key into the app:
 factor-app-add = Add the app
 
-factor-mail-words = First we send a link to your e-mail address, to be sure that the account is yours.
-factor-mail-send = Send the link
-factor-mail-sent = The link is on its way. Open it in this browser within ten minutes.
-factor-mail-too-many = Too many mails were asked for. Try again in an hour.
-factor-mail-failed = No mail can be sent to your address now. Try again later, or ask an administrator.
-factor-mail-elsewhere = This link works once, for ten minutes, and only in the browser in which you asked for it. Copy it there, or sign in here and ask for a new one.
+factor-email-text = First we send a link to your e-mail address, to be sure that the account is yours.
+factor-email-send = Send the link
+factor-email-sent = The link is on its way. Open it in this browser within ten minutes.
+factor-email-too-many = Too many mails were asked for. Try again in an hour.
+factor-email-failed = No mail can be sent to your address now. Try again later, or ask an administrator.
+factor-email-elsewhere = This link works once, for ten minutes, and only in the browser in which you asked for it. Copy it there, or sign in here and ask for a new one.
 
 factor-passkey = Passkey
-factor-passkey-words = Your phone, your computer or a security key. A false site cannot use it.
+factor-passkey-text = Your phone, your computer or a security key. A false site cannot use it.
 factor-passkey-label = Its name, such as “Laptop” (optional)
 factor-passkey-alone = Sign in with it alone, without my password
 factor-passkey-add = Add a passkey
 factor-passkey-use = Use a passkey
 factor-passkey-sign-in = Sign in with a passkey
-factor-passkey-sign-in-words = With a passkey that you have added to your account. Your device asks for your PIN, finger or face.
+factor-passkey-sign-in-text = With a passkey that you have added to your account. Your device asks for your PIN, finger or face.
 factor-passkey-password = Sign in with a password
 factor-passkey-unsupported = Passkeys need JavaScript, and a browser that knows them.
 factor-passkey-cancelled = The passkey was cancelled, or this device has none that fits. You can try again.
-factor-passkey-refused = This passkey is not known here, or the account cannot be used.
+factor-passkey-rejected = This passkey is not known here, or the account cannot be used.
 factor-passkey-not-alone = This passkey is not enough by itself. Sign in with your password, and use it then.
 factor-passkey-key = This device makes a kind of key that is not supported. Use another one, or an app.
 factor-passkey-known = You have added this passkey already.
@@ -49,7 +49,7 @@ factor-passkey-too-many = You have as many passkeys as are possible. Remove one 
 factor-passkey-bad-label = The name of the passkey is too long, or has characters that cannot be shown.
 
 factor-recovery-title = Your recovery codes
-factor-recovery-words = If you lose your device, each of these codes stands in for it once. Print them, or keep them in a password manager. They are shown only now.
+factor-recovery-text = If you lose your device, each of these codes stands in for it once. Print them, or keep them in a password manager. They are shown only now.
 factor-recovery-saved = I have saved them
 factor-recovery-code = Recovery code
 factor-recovery-submit = Use the recovery code
@@ -60,12 +60,12 @@ factor-recovery-left = { $count ->
 }
 factor-renew = Make new recovery codes
 factor-renew-title = Make new recovery codes?
-factor-renew-words = The codes that you have now will no longer work.
+factor-renew-text = The codes that you have now will no longer work.
 
 factor-none = You have none: whoever knows your password can sign in as you.
 factor-alone = signs in alone
 factor-remove-title = Remove this second factor?
-factor-remove-words = You can no longer sign in with it. If it is your last one, your recovery codes go too, and your password alone opens your account.
+factor-remove-text = You can no longer sign in with it. If it is your last one, your recovery codes go too, and your password alone opens your account.
 factor-removed = The second factor is removed.
 factor-last = You have to have a second factor. Add another one before you remove this one.
 factor-again = You have signed in again. Nothing is changed yet: you can do it now.

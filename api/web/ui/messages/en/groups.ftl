@@ -4,7 +4,7 @@ groups-managed = You manage it
 groups-until = Last day
 groups-leave = Leave
 groups-leave-title = Leave { $group }?
-groups-leave-words = You lose what its members may do. To come back, you have to ask those who look after it.
+groups-leave-text = You lose what its members may do. To come back, you have to ask those who look after it.
 groups-leave-below =
     { $count ->
         [one] You also leave the group below it that you are in.
@@ -15,7 +15,7 @@ groups-left = You are no longer in { $group }.
 groups-leave-mandatory = You cannot leave { $group } yourself, because restrictions apply to its members. Ask a manager of the group or an administrator.
 groups-leave-from-source = Your membership in { $group } comes from the service that manages your account. It has to be ended there.
 groups-title = Join a group
-groups-words = Those who look after the group decide. You see the answer on this page.
+groups-text = Those who look after the group decide. You see the answer on this page.
 groups-group = Group
 groups-group-hint = Its full name, such as array/pulsars.
 groups-notes = Why do you want to join?
@@ -30,10 +30,10 @@ groups-too-early = This is not possible yet: the organisation's servers are bein
 groups-own = Your requests
 groups-pending = Somebody has to decide.
 groups-approved = You are in the group.
-groups-refused = You were not let in: { $reason }
-groups-withdraw = Withdraw
+groups-rejected = You were not let in: { $reason }
+groups-revoke = Withdraw
 groups-done-asked = Those who look after the group will decide.
-groups-done-withdrawn = The request is withdrawn.
+groups-done-revoked = The request is withdrawn.
 
 group-requests-title = Who wants to join a group
 group-requests-count =
@@ -57,7 +57,7 @@ group-requests-reason-hint = The person reads this.
 group-requests-no-reason = Say why: the person is told.
 group-requests-approve = Let them in
 group-requests-approved = { $name } is in the group { $group }.
-group-requests-refused = { $name } was not let into the group { $group }.
+group-requests-rejected = { $name } was not let into the group { $group }.
 group-requests-still = { $name } still waits for the group { $group }. Only an administrator can decide this, or the day has passed.
 group-requests-gone = A request is gone: the person has withdrawn it.
 

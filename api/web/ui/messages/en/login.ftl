@@ -4,7 +4,7 @@ login-for = to continue to { $client }
 login-username = User name or e-mail address
 login-password = Password
 login-submit = Sign in
-login-refused = The user name or password is not right, or the account cannot be used.
+login-rejected = The user name or password is not right, or the account cannot be used.
 login-signed-out = You are signed out.
 login-password-set = Your password is set. You can sign in with it now.
 login-again = Please sign in again before you change how you sign in.
@@ -17,7 +17,7 @@ login-no-account = No account yet?
 login-register = Register
 
 login-choose-title = Choose your own password
-login-choose-words = The password of the account { $user } at { $organisation } is temporary. Choose one that nobody else knows, and go on.
+login-choose-text = The password of the account { $user } at { $organisation } is temporary. Choose one that nobody else knows, and go on.
 
 logout-title = Sign out
 logout-ask = Do you want to sign out of { $organisation }?

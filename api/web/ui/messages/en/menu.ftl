@@ -8,7 +8,7 @@ menu-own-groups = Your groups
 menu-own-applications = Your applications
 menu-overview = Overview
 menu-requests = Requests
-menu-people = People
+menu-users = People
 menu-groups = Groups
 menu-applications = Applications
 menu-access = Access rules
@@ -22,7 +22,7 @@ outcome-undo = Undo
 question-back = Back
 
 kept-title = You have been signed out
-kept-words = Nothing was saved yet. What you typed is still here.
+kept-text = Nothing was saved yet. What you typed is still here.
 kept-login = Sign in, in a new tab
 kept-on = Back to the form
 

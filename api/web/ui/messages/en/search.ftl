@@ -1,6 +1,6 @@
 # The search in the head of every page.
 search-title = Find somebody or something
-search-words = Name, address or group
+search-text = Name, address or group
 search-none = Nothing that you may see has these words in its name.
 search-groups =
     { $count ->
@@ -12,6 +12,6 @@ search-applications =
         [one] 1 application
        *[other] { $number } applications
     }
-search-all-people = Show all these people
+search-all-users = Show all these people
 search-all-groups = Show all these groups
 search-all-applications = Show all these applications

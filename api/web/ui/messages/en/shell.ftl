@@ -1,7 +1,7 @@
 # Around every page.
 shell-logo = Logo of { $organisation }
 shell-errors = Please check this:
-shell-try-later = Too many attempts. Try again in { $span }.
+shell-try-later = Too many attempts. Try again in { $duration }.
 shell-expired = This form had expired. Please enter your password again.
 shell-busy = There is much to do right now. Please try again in a moment.
 shell-failed = Error:

@@ -1,7 +1,7 @@
 # Times, and spans of time.
-moment-day = { $day } { $month } { $year }
-moment-minute = { $day } { $month } { $year }, { $time } UTC
-moment-month =
+time-day = { $day } { $month } { $year }
+time-minute = { $day } { $month } { $year }, { $time } UTC
+time-month =
     { $month ->
         [1] January
         [2] February
@@ -18,22 +18,22 @@ moment-month =
     }
 
 # Each completes "in …" and "… ago".
-span-seconds =
+duration-seconds =
     { $count ->
         [one] 1 second
        *[other] { $count } seconds
     }
-span-minutes =
+duration-minutes =
     { $count ->
         [one] 1 minute
        *[other] { $count } minutes
     }
-span-hours =
+duration-hours =
     { $count ->
         [one] 1 hour
        *[other] { $count } hours
     }
-span-days =
+duration-days =
     { $count ->
         [one] 1 day
        *[other] { $count } days

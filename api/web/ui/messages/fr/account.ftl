@@ -4,7 +4,7 @@ account-user-name = Nom d’utilisateur
 account-name = Nom
 account-email = E-mail
 account-email-change = Changer d’adresse e-mail
-account-email-words = Vous recevrez un lien à la nouvelle adresse. Tant que vous ne l’avez pas ouvert, { $address } reste valable.
+account-email-text = Vous recevrez un lien à la nouvelle adresse. Tant que vous ne l’avez pas ouvert, { $address } reste valable.
 account-email-first = Vous recevrez un lien à cette adresse. Elle sera valable dès que vous l’ouvrirez.
 account-email-new = Quelle est votre nouvelle adresse e-mail ?
 account-email-submit = Envoyer le lien
@@ -24,7 +24,7 @@ account-authorities = Rôle
 account-administrator = Administration
 account-reader = Lecture : voit tout ici et ne modifie rien
 account-auditor = Audit : voit tout ici, historique compris, et ne modifie rien
-account-people-administrator = Administration des personnes et des groupes
+account-user-administrator = Administration des personnes et des groupes
 account-client-administrator = Administration des applications
 account-sign-out = Se déconnecter
 
@@ -41,7 +41,7 @@ account-identity-since = Date d’ajout
 account-identity-remove = Retirer
 
 account-key-add = Ajouter une clé SSH
-account-key-words = Elle vous ouvre les machines qui connaissent votre compte.
+account-key-text = Elle vous ouvre les machines qui connaissent votre compte.
 account-key-key = Votre clé publique
 account-key-hint = C’est la ligne contenue dans le fichier dont le nom finit par .pub, par exemple id_ed25519.pub.
 account-key-name = Quel nom lui donner ?
@@ -55,7 +55,7 @@ account-key-added = La clé SSH { $fingerprint } est ajoutée.
 account-key-removed = La clé SSH { $fingerprint } est retirée.
 
 account-login-remove-title = Retirer cette identité associée ?
-account-login-remove-words = Votre compte chez { $issuer } ne sera plus associé à votre compte ici. Seul un administrateur pourra l’associer de nouveau.
+account-login-remove-text = Votre compte chez { $issuer } ne sera plus associé à votre compte ici. Seul un administrateur pourra l’associer de nouveau.
 account-login-removed = L’identité associée est retirée.
 account-login-last = Vous ne pourriez plus vous connecter : c’est le seul accès à votre compte. Choisissez d’abord un mot de passe.
 
@@ -70,11 +70,11 @@ account-session-address = Adresse
 account-session-began = Ouverte le
 account-session-seen = Dernière activité
 account-session-now = active en ce moment
-account-session-active = active il y a { $span }
+account-session-active = active il y a { $duration }
 account-session-unknown = Programme inconnu
 account-session-end = Fermer
 account-session-end-all = Se déconnecter partout
-account-session-end-all-words = Ferme toutes les sessions, celle-ci comprise, et annule tous les jetons que des applications détiennent en votre nom.
+account-session-end-all-text = Ferme toutes les sessions, celle-ci comprise, et annule tous les jetons que des applications détiennent en votre nom.
 
 account-password = Mot de passe
 account-password-change = Changer de mot de passe
@@ -84,15 +84,15 @@ account-password-current = Mot de passe actuel
 account-password-new = Nouveau mot de passe
 account-password-again = Nouveau mot de passe, une seconde fois
 account-password-submit = Changer de mot de passe
-account-password-words = Ce changement vous déconnecte partout et annule tous les jetons que des applications détiennent en votre nom.
+account-password-text = Ce changement vous déconnecte partout et annule tous les jetons que des applications détiennent en votre nom.
 
 account-certificate-ended = Ce certificat a expiré. Associez celui qui le remplace.
-account-certificate-ends-soon = Ce certificat expire dans { $span }. Renouvelez-le, puis connectez-vous une fois avec le nouveau.
+account-certificate-ends-soon = Ce certificat expire dans { $duration }. Renouvelez-le, puis connectez-vous une fois avec le nouveau.
 account-certificate-link = Associer le certificat de ce navigateur
 account-certificate-last = Vous ne pourriez plus vous connecter : ce certificat est le seul accès à votre compte. Choisissez d’abord un mot de passe ou associez un autre certificat.
 
 account-data = Vos données
-account-data-words = Tout ce qui est conservé ici à votre sujet, dans un fichier lisible par des programmes (JSON). Pour tout faire effacer, adressez-vous à un administrateur.
+account-data-text = Tout ce qui est conservé ici à votre sujet, dans un fichier lisible par des programmes (JSON). Pour tout faire effacer, adressez-vous à un administrateur.
 account-data-download = Télécharger
 
 account-done-session = La session est fermée.

@@ -1,7 +1,7 @@
 # Second factors: asking for one, adding one, passkeys, recovery codes, and the account's list.
 factor-heading = Second facteur
 factor-title = Confirmez que c’est bien vous
-factor-words = Le compte { $user } a un second facteur.
+factor-text = Le compte { $user } a un second facteur.
 factor-code = Code à six chiffres de votre application d’authentification
 factor-submit = Confirmer
 factor-code-wrong = Ce code est incorrect. Saisissez celui que l’application affiche maintenant et vérifiez l’heure de votre téléphone.
@@ -12,36 +12,36 @@ factor-ask = Pas de code de secours ? Demandez à { $contact } de retirer vos 
 factor-ask-general = Pas de code de secours ? Demandez à un administrateur chez { $organisation } de retirer vos seconds facteurs.
 
 factor-add = Ajouter un second facteur
-factor-add-words = Avec un second facteur, un mot de passe volé ne suffit pas pour se connecter au compte { $user }.
-factor-required-words = Pour continuer, le compte { $user } a besoin d’un second facteur.
+factor-add-text = Avec un second facteur, un mot de passe volé ne suffit pas pour se connecter au compte { $user }.
+factor-required-text = Pour continuer, le compte { $user } a besoin d’un second facteur.
 factor-not-now = Pas maintenant
 factor-added = Le second facteur est ajouté.
 factor-app = Application d’authentification
-factor-app-words = Scannez l’image avec une application d’authentification, puis saisissez le code affiché.
+factor-app-text = Scannez l’image avec une application d’authentification, puis saisissez le code affiché.
 factor-app-replaces = La nouvelle application remplace l’actuelle. Tant que vous n’avez pas saisi son code, l’actuelle reste valable.
 factor-app-qr = Code QR pour une application d’authentification
 factor-app-key = Ou saisissez cette clé dans l’application :
 factor-app-add = Ajouter l’application
 
-factor-mail-words = Nous envoyons d’abord un lien à votre adresse e-mail, pour vérifier que ce compte est le vôtre.
-factor-mail-send = Envoyer le lien
-factor-mail-sent = Le lien est en route. Ouvrez-le dans ce navigateur dans les dix minutes.
-factor-mail-too-many = Trop d’e-mails ont été demandés. Réessayez dans une heure.
-factor-mail-failed = Aucun e-mail ne peut être envoyé à votre adresse pour le moment. Réessayez plus tard ou contactez un administrateur.
-factor-mail-elsewhere = Ce lien ne fonctionne qu’une fois, pendant dix minutes, et seulement dans le navigateur où vous l’avez demandé. Copiez-le dans ce navigateur, ou connectez-vous ici pour en demander un nouveau.
+factor-email-text = Nous envoyons d’abord un lien à votre adresse e-mail, pour vérifier que ce compte est le vôtre.
+factor-email-send = Envoyer le lien
+factor-email-sent = Le lien est en route. Ouvrez-le dans ce navigateur dans les dix minutes.
+factor-email-too-many = Trop d’e-mails ont été demandés. Réessayez dans une heure.
+factor-email-failed = Aucun e-mail ne peut être envoyé à votre adresse pour le moment. Réessayez plus tard ou contactez un administrateur.
+factor-email-elsewhere = Ce lien ne fonctionne qu’une fois, pendant dix minutes, et seulement dans le navigateur où vous l’avez demandé. Copiez-le dans ce navigateur, ou connectez-vous ici pour en demander un nouveau.
 
 factor-passkey = Clé d’accès
-factor-passkey-words = Votre téléphone, votre ordinateur ou une clé de sécurité. Un faux site ne peut pas s’en servir.
+factor-passkey-text = Votre téléphone, votre ordinateur ou une clé de sécurité. Un faux site ne peut pas s’en servir.
 factor-passkey-label = Son nom, par exemple « Portable » (facultatif)
 factor-passkey-alone = Me connecter avec elle seule, sans mot de passe
 factor-passkey-add = Ajouter une clé d’accès
 factor-passkey-use = Utiliser une clé d’accès
 factor-passkey-sign-in = Se connecter avec une clé d’accès
-factor-passkey-sign-in-words = Avec une clé d’accès ajoutée à votre compte. Votre appareil demande votre code, votre empreinte ou votre visage.
+factor-passkey-sign-in-text = Avec une clé d’accès ajoutée à votre compte. Votre appareil demande votre code, votre empreinte ou votre visage.
 factor-passkey-password = Se connecter avec un mot de passe
 factor-passkey-unsupported = Les clés d’accès nécessitent JavaScript et un navigateur qui les prend en charge.
 factor-passkey-cancelled = L’opération a été annulée, ou cet appareil n’a pas de clé d’accès qui convienne. Vous pouvez réessayer.
-factor-passkey-refused = Cette clé d’accès n’est pas connue ici, ou ce compte ne peut pas être utilisé.
+factor-passkey-rejected = Cette clé d’accès n’est pas connue ici, ou ce compte ne peut pas être utilisé.
 factor-passkey-not-alone = Cette clé d’accès ne suffit pas à elle seule. Connectez-vous avec votre mot de passe, puis utilisez-la.
 factor-passkey-key = Cet appareil crée un type de clé qui n’est pas pris en charge. Utilisez-en un autre, ou une application.
 factor-passkey-known = Vous avez déjà ajouté cette clé d’accès.
@@ -49,7 +49,7 @@ factor-passkey-too-many = Vous avez atteint le nombre maximal de clés d’accè
 factor-passkey-bad-label = Le nom de la clé d’accès est trop long ou contient des caractères non affichables.
 
 factor-recovery-title = Vos codes de secours
-factor-recovery-words = Si vous perdez votre appareil, chacun de ces codes le remplace une fois. Imprimez-les ou conservez-les dans un gestionnaire de mots de passe. Ils ne sont affichés que maintenant.
+factor-recovery-text = Si vous perdez votre appareil, chacun de ces codes le remplace une fois. Imprimez-les ou conservez-les dans un gestionnaire de mots de passe. Ils ne sont affichés que maintenant.
 factor-recovery-saved = Je les ai conservés
 factor-recovery-code = Code de secours
 factor-recovery-submit = Utiliser le code de secours
@@ -60,12 +60,12 @@ factor-recovery-left = { $count ->
 }
 factor-renew = Créer de nouveaux codes de secours
 factor-renew-title = Créer de nouveaux codes de secours ?
-factor-renew-words = Vos codes actuels ne seront plus valables.
+factor-renew-text = Vos codes actuels ne seront plus valables.
 
 factor-none = Vous n’en avez pas : quiconque connaît votre mot de passe peut se connecter à votre place.
 factor-alone = suffit seule
 factor-remove-title = Retirer ce second facteur ?
-factor-remove-words = Vous ne pourrez plus l’utiliser pour vous connecter. Si c’est le dernier, vos codes de secours disparaissent aussi et votre mot de passe seul ouvre votre compte.
+factor-remove-text = Vous ne pourrez plus l’utiliser pour vous connecter. Si c’est le dernier, vos codes de secours disparaissent aussi et votre mot de passe seul ouvre votre compte.
 factor-removed = Le second facteur est retiré.
 factor-last = Un second facteur est obligatoire pour vous. Ajoutez-en un autre avant de retirer celui-ci.
 factor-again = Votre connexion est renouvelée. Rien n’a encore été modifié : vous pouvez le faire maintenant.

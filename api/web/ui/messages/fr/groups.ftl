@@ -4,7 +4,7 @@ groups-managed = Vous le gérez
 groups-until = Dernier jour
 groups-leave = Quitter
 groups-leave-title = Quitter { $group } ?
-groups-leave-words = Vous perdrez les droits de ses membres. Pour revenir, il faudra le demander à ses responsables.
+groups-leave-text = Vous perdrez les droits de ses membres. Pour revenir, il faudra le demander à ses responsables.
 groups-leave-below =
     { $count ->
         [one] Vous quitterez aussi le sous-groupe dont vous êtes membre.
@@ -15,7 +15,7 @@ groups-left = Vous n’êtes plus dans { $group }.
 groups-leave-mandatory = Vous ne pouvez pas quitter { $group } vous-même, car des restrictions s’appliquent à ses membres. Adressez-vous à un responsable du groupe ou à un administrateur.
 groups-leave-from-source = Votre appartenance à { $group } provient du service qui gère votre compte. C’est là qu’il faut y mettre fin.
 groups-title = Rejoindre un groupe
-groups-words = Les responsables du groupe décident. Leur réponse s’affichera sur cette page.
+groups-text = Les responsables du groupe décident. Leur réponse s’affichera sur cette page.
 groups-group = Groupe
 groups-group-hint = Son nom complet, par exemple array/pulsars.
 groups-notes = Pourquoi voulez-vous le rejoindre ?
@@ -30,10 +30,10 @@ groups-too-early = Ce n’est pas encore possible : les serveurs de l’organi
 groups-own = Vos demandes
 groups-pending = En attente d’une décision.
 groups-approved = Vous êtes dans le groupe.
-groups-refused = Votre demande a été refusée : { $reason }
-groups-withdraw = Retirer
+groups-rejected = Votre demande a été refusée : { $reason }
+groups-revoke = Retirer
 groups-done-asked = Les responsables du groupe vont décider.
-groups-done-withdrawn = La demande est retirée.
+groups-done-revoked = La demande est retirée.
 
 group-requests-title = Demandes pour rejoindre un groupe
 group-requests-count =
@@ -57,7 +57,7 @@ group-requests-reason-hint = La personne lira ce texte.
 group-requests-no-reason = Indiquez le motif : il sera transmis à la personne.
 group-requests-approve = Accepter
 group-requests-approved = { $name } est dans le groupe { $group }.
-group-requests-refused = { $name } : demande refusée pour le groupe { $group }.
+group-requests-rejected = { $name } : demande refusée pour le groupe { $group }.
 group-requests-still = { $name } attend toujours pour le groupe { $group }. Seul un administrateur peut décider, ou la date est passée.
 group-requests-gone = Une demande n’existe plus : la personne l’a retirée.
 

@@ -4,7 +4,7 @@ login-for = pour continuer vers { $client }
 login-username = Nom d’utilisateur ou adresse e-mail
 login-password = Mot de passe
 login-submit = Se connecter
-login-refused = Le nom d’utilisateur ou le mot de passe est incorrect, ou ce compte ne peut pas être utilisé.
+login-rejected = Le nom d’utilisateur ou le mot de passe est incorrect, ou ce compte ne peut pas être utilisé.
 login-signed-out = Votre session est terminée.
 login-password-set = Votre mot de passe est enregistré. Vous pouvez maintenant vous connecter.
 login-again = Connectez-vous de nouveau avant de modifier vos moyens de connexion.
@@ -17,7 +17,7 @@ login-no-account = Pas encore de compte ?
 login-register = Demander un compte
 
 login-choose-title = Choisissez votre propre mot de passe
-login-choose-words = Le mot de passe du compte { $user } chez { $organisation } est provisoire. Choisissez-en un que personne d’autre ne connaît, puis continuez.
+login-choose-text = Le mot de passe du compte { $user } chez { $organisation } est provisoire. Choisissez-en un que personne d’autre ne connaît, puis continuez.
 
 logout-title = Se déconnecter
 logout-ask = Voulez-vous fermer votre session chez { $organisation } ?

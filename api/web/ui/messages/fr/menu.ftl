@@ -8,7 +8,7 @@ menu-own-groups = Vos groupes
 menu-own-applications = Vos applications
 menu-overview = Vue d’ensemble
 menu-requests = Demandes
-menu-people = Personnes
+menu-users = Personnes
 menu-groups = Groupes
 menu-applications = Applications
 menu-access = Règles d’accès
@@ -22,7 +22,7 @@ outcome-undo = Annuler
 question-back = Retour
 
 kept-title = Votre session est terminée
-kept-words = Rien n’a encore été enregistré. Votre saisie est toujours là.
+kept-text = Rien n’a encore été enregistré. Votre saisie est toujours là.
 kept-login = Se connecter dans un nouvel onglet
 kept-on = Revenir au formulaire
 

@@ -1,11 +1,11 @@
 # What people fill in of their own profile.
 profile-title = Vos informations
-profile-words = Vous pouvez modifier vous-même ces informations chez { $organisation }. Les applications que vous utilisez peuvent les afficher.
+profile-text = Vous pouvez modifier vous-même ces informations chez { $organisation }. Les applications que vous utilisez peuvent les afficher.
 profile-save = Enregistrer
 profile-changed = Entre-temps, quelqu’un d’autre a écrit « { $value } ». Votre saisie est affichée ici : enregistrez-la de nouveau, ou corrigez-la.
 profile-again = Entre-temps, quelqu’un d’autre a modifié votre compte. Relisez vos informations, puis enregistrez-les de nouveau.
 profile-missing-title = Encore une chose
-profile-missing-words = { $organisation } a besoin de ces informations. Vous pourrez ensuite continuer.
-profile-go-on = Enregistrer et continuer
+profile-missing-text = { $organisation } a besoin de ces informations. Vous pourrez ensuite continuer.
+profile-resume = Enregistrer et continuer
 account-profile = Modifier vos informations
 account-done-profile = Vos informations sont enregistrées.

@@ -1,6 +1,6 @@
 # The search in the head of every page.
 search-title = Chercher
-search-words = Nom, adresse ou groupe
+search-text = Nom, adresse ou groupe
 search-none = Rien de ce que vous pouvez voir n’a ces mots dans son nom.
 search-groups =
     { $count ->
@@ -12,6 +12,6 @@ search-applications =
         [one] { $number } application
        *[other] { $number } applications
     }
-search-all-people = Afficher toutes ces personnes
+search-all-users = Afficher toutes ces personnes
 search-all-groups = Afficher tous ces groupes
 search-all-applications = Afficher toutes ces applications

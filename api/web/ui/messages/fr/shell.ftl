@@ -1,7 +1,7 @@
 # Around every page.
 shell-logo = Logo : { $organisation }
 shell-errors = À vérifier :
-shell-try-later = Trop de tentatives. Réessayez dans { $span }.
+shell-try-later = Trop de tentatives. Réessayez dans { $duration }.
 shell-expired = Ce formulaire avait expiré. Saisissez de nouveau votre mot de passe.
 shell-busy = Le service est très sollicité. Réessayez dans un instant.
 shell-failed = Erreur :

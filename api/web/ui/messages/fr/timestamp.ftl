@@ -1,15 +1,15 @@
 # Times, and spans of time.
-moment-day =
+time-day =
     { $day ->
         [1] 1er { $month } { $year }
        *[other] { $day } { $month } { $year }
     }
-moment-minute =
+time-minute =
     { $day ->
         [1] 1er { $month } { $year } à { $time } UTC
        *[other] { $day } { $month } { $year } à { $time } UTC
     }
-moment-month =
+time-month =
     { $month ->
         [1] janvier
         [2] février
@@ -26,22 +26,22 @@ moment-month =
     }
 
 # Each completes "in …" and "… ago".
-span-seconds =
+duration-seconds =
     { $count ->
         [one] { $count } seconde
        *[other] { $count } secondes
     }
-span-minutes =
+duration-minutes =
     { $count ->
         [one] { $count } minute
        *[other] { $count } minutes
     }
-span-hours =
+duration-hours =
     { $count ->
         [one] { $count } heure
        *[other] { $count } heures
     }
-span-days =
+duration-days =
     { $count ->
         [one] { $count } jour
        *[other] { $count } jours

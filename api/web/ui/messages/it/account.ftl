@@ -4,7 +4,7 @@ account-user-name = Nome utente
 account-name = Nome
 account-email = E-mail
 account-email-change = Cambia indirizzo e-mail
-account-email-words = Riceverà un link al nuovo indirizzo. Finché non lo apre, vale { $address }.
+account-email-text = Riceverà un link al nuovo indirizzo. Finché non lo apre, vale { $address }.
 account-email-first = Riceverà un link a questo indirizzo, che varrà appena lo apre.
 account-email-new = Qual è il Suo nuovo indirizzo e-mail?
 account-email-submit = Invia il link
@@ -24,7 +24,7 @@ account-authorities = Ruolo
 account-administrator = Amministrazione
 account-reader = Lettura: vede tutto e non modifica nulla
 account-auditor = Audit: vede tutto, anche la cronologia, e non modifica nulla
-account-people-administrator = Amministrazione di persone e gruppi
+account-user-administrator = Amministrazione di persone e gruppi
 account-client-administrator = Amministrazione delle applicazioni
 account-sign-out = Esci
 
@@ -41,7 +41,7 @@ account-identity-since = Data di aggiunta
 account-identity-remove = Rimuovi
 
 account-key-add = Aggiungi una chiave SSH
-account-key-words = Con essa entra nelle macchine che conoscono il Suo account.
+account-key-text = Con essa entra nelle macchine che conoscono il Suo account.
 account-key-key = La Sua chiave pubblica
 account-key-hint = È la riga contenuta nel file il cui nome finisce in .pub, per esempio id_ed25519.pub.
 account-key-name = Come si chiama?
@@ -55,7 +55,7 @@ account-key-added = La chiave SSH { $fingerprint } è stata aggiunta.
 account-key-removed = La chiave SSH { $fingerprint } è stata rimossa.
 
 account-login-remove-title = Rimuovere questa identità collegata?
-account-login-remove-words = Il Suo account presso { $issuer } non sarà più collegato al Suo account qui. Solo un amministratore potrà ricollegarlo.
+account-login-remove-text = Il Suo account presso { $issuer } non sarà più collegato al Suo account qui. Solo un amministratore potrà ricollegarlo.
 account-login-removed = L’identità collegata è stata rimossa.
 account-login-last = Non potrebbe più accedere: questa è l’unica via di accesso al Suo account. Imposti prima una password.
 
@@ -70,11 +70,11 @@ account-session-address = Indirizzo
 account-session-began = Inizio
 account-session-seen = Ultimo uso
 account-session-now = attiva ora
-account-session-active = attiva { $span } fa
+account-session-active = attiva { $duration } fa
 account-session-unknown = Programma sconosciuto
 account-session-end = Chiudi
 account-session-end-all = Esci ovunque
-account-session-end-all-words = Chiude tutte le sessioni, compresa questa, e annulla tutti i token che le applicazioni hanno a Suo nome.
+account-session-end-all-text = Chiude tutte le sessioni, compresa questa, e annulla tutti i token che le applicazioni hanno a Suo nome.
 
 account-password = Password
 account-password-change = Cambia password
@@ -84,15 +84,15 @@ account-password-current = Password attuale
 account-password-new = Nuova password
 account-password-again = Nuova password, una seconda volta
 account-password-submit = Cambia password
-account-password-words = Cambiandola esce da tutte le sessioni e annulla tutti i token che le applicazioni hanno a Suo nome.
+account-password-text = Cambiandola esce da tutte le sessioni e annulla tutti i token che le applicazioni hanno a Suo nome.
 
 account-certificate-ended = Questo certificato è scaduto. Colleghi quello rinnovato.
-account-certificate-ends-soon = Questo certificato scade tra { $span }. Lo rinnovi e acceda una volta con quello nuovo.
+account-certificate-ends-soon = Questo certificato scade tra { $duration }. Lo rinnovi e acceda una volta con quello nuovo.
 account-certificate-link = Collega il certificato di questo browser
 account-certificate-last = Non potrebbe più accedere: questo certificato è l’unica via di accesso al Suo account. Imposti prima una password o colleghi un altro certificato.
 
 account-data = I Suoi dati
-account-data-words = Tutto ciò che è conservato qui su di Lei, in un file leggibile dai programmi (JSON). Per farlo cancellare, si rivolga a un amministratore.
+account-data-text = Tutto ciò che è conservato qui su di Lei, in un file leggibile dai programmi (JSON). Per farlo cancellare, si rivolga a un amministratore.
 account-data-download = Scarica
 
 account-done-session = La sessione è chiusa.

@@ -1,7 +1,7 @@
 # Second factors: asking for one, adding one, passkeys, recovery codes, and the account's list.
 factor-heading = Secondo fattore
 factor-title = Confermi la Sua identità
-factor-words = L’account { $user } ha un secondo fattore.
+factor-text = L’account { $user } ha un secondo fattore.
 factor-code = Codice a sei cifre dell’app di autenticazione
 factor-submit = Conferma
 factor-code-wrong = Il codice non è corretto. Inserisca quello che l’app mostra ora e controlli l’orologio del telefono.
@@ -12,36 +12,36 @@ factor-ask = Non ha un codice di recupero? Chieda a { $contact } di rimuovere i 
 factor-ask-general = Non ha un codice di recupero? Chieda a un amministratore di { $organisation } di rimuovere i Suoi secondi fattori.
 
 factor-add = Aggiungi un secondo fattore
-factor-add-words = Con un secondo fattore, una password rubata non basta per accedere come { $user }.
-factor-required-words = Per proseguire, l’account { $user } richiede un secondo fattore.
+factor-add-text = Con un secondo fattore, una password rubata non basta per accedere come { $user }.
+factor-required-text = Per proseguire, l’account { $user } richiede un secondo fattore.
 factor-not-now = Non ora
 factor-added = Il secondo fattore è stato aggiunto.
 factor-app = App di autenticazione
-factor-app-words = Inquadri l’immagine con un’app di autenticazione e inserisca il codice che mostra.
+factor-app-text = Inquadri l’immagine con un’app di autenticazione e inserisca il codice che mostra.
 factor-app-replaces = La nuova app sostituisce quella attuale. Finché non ne inserisce il codice, quella attuale resta valida.
 factor-app-qr = Codice QR per un’app di autenticazione
 factor-app-key = Oppure inserisca questa chiave nell’app:
 factor-app-add = Aggiungi l’app
 
-factor-mail-words = Prima inviamo un link al Suo indirizzo e-mail, per verificare che l’account sia Suo.
-factor-mail-send = Invia il link
-factor-mail-sent = Il link è in arrivo. Lo apra in questo browser entro dieci minuti.
-factor-mail-too-many = Sono state richieste troppe e-mail. Riprovi tra un’ora.
-factor-mail-failed = Al momento non è possibile inviare e-mail al Suo indirizzo. Riprovi più tardi o contatti un amministratore.
-factor-mail-elsewhere = Questo link vale una volta, per dieci minuti e solo nel browser in cui è stato richiesto. Lo copi lì, oppure acceda qui e ne richieda uno nuovo.
+factor-email-text = Prima inviamo un link al Suo indirizzo e-mail, per verificare che l’account sia Suo.
+factor-email-send = Invia il link
+factor-email-sent = Il link è in arrivo. Lo apra in questo browser entro dieci minuti.
+factor-email-too-many = Sono state richieste troppe e-mail. Riprovi tra un’ora.
+factor-email-failed = Al momento non è possibile inviare e-mail al Suo indirizzo. Riprovi più tardi o contatti un amministratore.
+factor-email-elsewhere = Questo link vale una volta, per dieci minuti e solo nel browser in cui è stato richiesto. Lo copi lì, oppure acceda qui e ne richieda uno nuovo.
 
 factor-passkey = Passkey
-factor-passkey-words = Il telefono, il computer o una chiave di sicurezza. Un sito falso non può usarla.
+factor-passkey-text = Il telefono, il computer o una chiave di sicurezza. Un sito falso non può usarla.
 factor-passkey-label = Il suo nome, per esempio “Portatile” (facoltativo)
 factor-passkey-alone = Accedi solo con la passkey, senza password
 factor-passkey-add = Aggiungi una passkey
 factor-passkey-use = Usa una passkey
 factor-passkey-sign-in = Accedi con una passkey
-factor-passkey-sign-in-words = Con una passkey aggiunta al Suo account. Il dispositivo chiede il PIN, l’impronta o il volto.
+factor-passkey-sign-in-text = Con una passkey aggiunta al Suo account. Il dispositivo chiede il PIN, l’impronta o il volto.
 factor-passkey-password = Accedi con la password
 factor-passkey-unsupported = Le passkey richiedono JavaScript e un browser che le supporti.
 factor-passkey-cancelled = L’operazione è stata annullata, oppure il dispositivo non ha una passkey adatta. Può riprovare.
-factor-passkey-refused = Questa passkey non è registrata qui, oppure l’account non può essere usato.
+factor-passkey-rejected = Questa passkey non è registrata qui, oppure l’account non può essere usato.
 factor-passkey-not-alone = Questa passkey da sola non basta. Acceda con la password e la usi dopo.
 factor-passkey-key = Questo dispositivo crea un tipo di chiave non supportato. Ne usi un altro, oppure un’app.
 factor-passkey-known = Ha già aggiunto questa passkey.
@@ -49,7 +49,7 @@ factor-passkey-too-many = Ha raggiunto il numero massimo di passkey. Ne rimuova 
 factor-passkey-bad-label = Il nome della passkey è troppo lungo o contiene caratteri non visualizzabili.
 
 factor-recovery-title = I Suoi codici di recupero
-factor-recovery-words = Se perde il dispositivo, ciascuno di questi codici lo sostituisce una volta. Li stampi o li conservi in un gestore di password. Vengono mostrati solo ora.
+factor-recovery-text = Se perde il dispositivo, ciascuno di questi codici lo sostituisce una volta. Li stampi o li conservi in un gestore di password. Vengono mostrati solo ora.
 factor-recovery-saved = Li ho salvati
 factor-recovery-code = Codice di recupero
 factor-recovery-submit = Usa il codice di recupero
@@ -60,12 +60,12 @@ factor-recovery-left = { $count ->
 }
 factor-renew = Crea nuovi codici di recupero
 factor-renew-title = Creare nuovi codici di recupero?
-factor-renew-words = I codici attuali non saranno più validi.
+factor-renew-text = I codici attuali non saranno più validi.
 
 factor-none = Non ne ha: chi conosce la Sua password può accedere al Suo posto.
 factor-alone = basta da sola
 factor-remove-title = Rimuovere questo secondo fattore?
-factor-remove-words = Non potrà più usarlo per accedere. Se è l’ultimo, anche i codici di recupero decadono e la sola password apre l’account.
+factor-remove-text = Non potrà più usarlo per accedere. Se è l’ultimo, anche i codici di recupero decadono e la sola password apre l’account.
 factor-removed = Il secondo fattore è stato rimosso.
 factor-last = Un secondo fattore è obbligatorio per Lei. Ne aggiunga un altro prima di rimuovere questo.
 factor-again = Ha effettuato di nuovo l’accesso. Nulla è ancora cambiato: ora può farlo.

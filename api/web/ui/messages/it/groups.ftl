@@ -4,7 +4,7 @@ groups-managed = Lo gestisce Lei
 groups-until = Ultimo giorno
 groups-leave = Lascia
 groups-leave-title = Lasciare { $group }?
-groups-leave-words = Perderà i diritti dei suoi membri. Per rientrare dovrà chiederlo ai responsabili.
+groups-leave-text = Perderà i diritti dei suoi membri. Per rientrare dovrà chiederlo ai responsabili.
 groups-leave-below =
     { $count ->
         [one] Lascerà anche il sottogruppo di cui fa parte.
@@ -15,7 +15,7 @@ groups-left = Non fa più parte di { $group }.
 groups-leave-mandatory = Non può lasciare { $group } autonomamente, perché ai suoi membri si applicano restrizioni. Si rivolga a un responsabile del gruppo o a un amministratore.
 groups-leave-from-source = La sua appartenenza a { $group } proviene dal servizio che gestisce il suo account. Va terminata lì.
 groups-title = Entra in un gruppo
-groups-words = Decidono i responsabili del gruppo. Vedrà la risposta in questa pagina.
+groups-text = Decidono i responsabili del gruppo. Vedrà la risposta in questa pagina.
 groups-group = Gruppo
 groups-group-hint = Il nome completo, per esempio array/pulsars.
 groups-notes = Perché vuole entrare?
@@ -30,10 +30,10 @@ groups-too-early = Non è ancora possibile: i server dell’organizzazione sono 
 groups-own = Le Sue richieste
 groups-pending = In attesa di una decisione.
 groups-approved = Fa parte del gruppo.
-groups-refused = La richiesta è stata rifiutata: { $reason }
-groups-withdraw = Ritira
+groups-rejected = La richiesta è stata rifiutata: { $reason }
+groups-revoke = Ritira
 groups-done-asked = Decideranno i responsabili del gruppo.
-groups-done-withdrawn = La richiesta è stata ritirata.
+groups-done-revoked = La richiesta è stata ritirata.
 
 group-requests-title = Richieste di entrare in un gruppo
 group-requests-count =
@@ -57,7 +57,7 @@ group-requests-reason-hint = Lo leggerà la persona interessata.
 group-requests-no-reason = Indichi il motivo: sarà comunicato alla persona.
 group-requests-approve = Approva
 group-requests-approved = { $name } fa parte del gruppo { $group }.
-group-requests-refused = { $name }: richiesta rifiutata per il gruppo { $group }.
+group-requests-rejected = { $name }: richiesta rifiutata per il gruppo { $group }.
 group-requests-still = { $name } è ancora in attesa per il gruppo { $group }. Può decidere solo un amministratore, oppure la data è passata.
 group-requests-gone = Una richiesta non esiste più: la persona l’ha ritirata.
 

@@ -4,7 +4,7 @@ login-for = per proseguire verso { $client }
 login-username = Nome utente o indirizzo e-mail
 login-password = Password
 login-submit = Accedi
-login-refused = Il nome utente o la password non sono corretti, oppure l’account non può essere usato.
+login-rejected = Il nome utente o la password non sono corretti, oppure l’account non può essere usato.
 login-signed-out = La sessione è terminata.
 login-password-set = La password è impostata. Ora può usarla per accedere.
 login-again = Acceda di nuovo prima di modificare i Suoi modi di accesso.
@@ -17,7 +17,7 @@ login-no-account = Non ha ancora un account?
 login-register = Richiedi un account
 
 login-choose-title = Scelga la Sua password
-login-choose-words = La password dell’account { $user } presso { $organisation } è provvisoria. Ne scelga una che nessun altro conosce e prosegua.
+login-choose-text = La password dell’account { $user } presso { $organisation } è provvisoria. Ne scelga una che nessun altro conosce e prosegua.
 
 logout-title = Esci
 logout-ask = Vuole chiudere la sessione presso { $organisation }?

@@ -8,7 +8,7 @@ menu-own-groups = I Suoi gruppi
 menu-own-applications = Le Sue applicazioni
 menu-overview = Panoramica
 menu-requests = Richieste
-menu-people = Persone
+menu-users = Persone
 menu-groups = Gruppi
 menu-applications = Applicazioni
 menu-access = Regole di accesso
@@ -22,7 +22,7 @@ outcome-undo = Annulla
 question-back = Indietro
 
 kept-title = La Sua sessione è terminata
-kept-words = Non è stato ancora salvato nulla. Ciò che ha scritto è ancora qui.
+kept-text = Non è stato ancora salvato nulla. Ciò che ha scritto è ancora qui.
 kept-login = Accedi in una nuova scheda
 kept-on = Torna al modulo
 

@@ -1,6 +1,6 @@
 # The search in the head of every page.
 search-title = Cerca
-search-words = Nome, indirizzo o gruppo
+search-text = Nome, indirizzo o gruppo
 search-none = Nulla di ciò che può vedere ha queste parole nel nome.
 search-groups =
     { $count ->
@@ -12,6 +12,6 @@ search-applications =
         [one] 1 applicazione
        *[other] { $number } applicazioni
     }
-search-all-people = Mostra tutte queste persone
+search-all-users = Mostra tutte queste persone
 search-all-groups = Mostra tutti questi gruppi
 search-all-applications = Mostra tutte queste applicazioni

@@ -1,7 +1,7 @@
 # Around every page.
 shell-logo = Logo di { $organisation }
 shell-errors = Da controllare:
-shell-try-later = Troppi tentativi. Riprovi tra { $span }.
+shell-try-later = Troppi tentativi. Riprovi tra { $duration }.
 shell-expired = Questo modulo era scaduto. Inserisca di nuovo la password.
 shell-busy = Il servizio è molto occupato. Riprovi tra un momento.
 shell-failed = Errore:

@@ -1,15 +1,15 @@
 # Times, and spans of time.
-moment-day =
+time-day =
     { $day ->
         [1] 1º { $month } { $year }
        *[other] { $day } { $month } { $year }
     }
-moment-minute =
+time-minute =
     { $day ->
         [1] 1º { $month } { $year }, ore { $time } UTC
        *[other] { $day } { $month } { $year }, ore { $time } UTC
     }
-moment-month =
+time-month =
     { $month ->
         [1] gennaio
         [2] febbraio
@@ -26,22 +26,22 @@ moment-month =
     }
 
 # Each completes "in …" and "… ago".
-span-seconds =
+duration-seconds =
     { $count ->
         [one] 1 secondo
        *[other] { $count } secondi
     }
-span-minutes =
+duration-minutes =
     { $count ->
         [one] 1 minuto
        *[other] { $count } minuti
     }
-span-hours =
+duration-hours =
     { $count ->
         [one] 1 ora
        *[other] { $count } ore
     }
-span-days =
+duration-days =
     { $count ->
         [one] 1 giorno
        *[other] { $count } giorni

@@ -88,7 +88,7 @@ impl GroupRequestRow {
             user_name: request.user.row.user_name,
             group: request.group_name,
             notes: request.row.notes,
-            waits: visit.lang.with("requests-waits", "span", duration),
+            waits: visit.lang.with("requests-waits", "duration", duration),
             ticked: visit.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", request.id)),
         }
     }
@@ -105,7 +105,7 @@ impl GroupRequestRow {
 fn describe_outcome(lang: Lang, request: &ResolvedGroupRequest) -> (Safe<String>, bool) {
     let (key, decided) = match request.state {
         GroupRequestState::Approved => ("group-requests-approved", true),
-        GroupRequestState::Rejected => ("group-requests-refused", true),
+        GroupRequestState::Rejected => ("group-requests-rejected", true),
         GroupRequestState::Pending => ("group-requests-still", false),
     };
     (message_with_two_texts(lang, key, ("name", &request.display_name()), ("group", &request.group_name)), decided)

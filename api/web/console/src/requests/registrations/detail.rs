@@ -143,7 +143,7 @@ fn build_page(
             RequestStatus::New => "requests-state-new",
             RequestStatus::Confirmed => "requests-state-confirmed",
             RequestStatus::Approved => "requests-state-approved",
-            RequestStatus::Rejected => "requests-state-refused",
+            RequestStatus::Rejected => "requests-state-rejected",
         }),
         facts: list_details(lang, &item),
         since: time_format::format_date_time(lang, row.created_ms),
@@ -223,11 +223,11 @@ async fn resend_email(visitor: &AuthenticatedRequest, id: RequestId) -> Result<R
             ..DetailPageState::default()
         },
         Err(ResendError::EmailTaken) => DetailPageState {
-            errors: FormErrors::single(EMAIL, lang.text("requests-why-email")),
+            errors: FormErrors::single(EMAIL, lang.text("requests-explain-email")),
             ..DetailPageState::default()
         },
         Err(ResendError::Outbox(_)) => {
-            DetailPageState { error: Some(lang.text("requests-no-mail")), ..DetailPageState::default() }
+            DetailPageState { error: Some(lang.text("requests-no-email")), ..DetailPageState::default() }
         }
         Err(ResendError::NotFound(_) | ResendError::NothingToSend(_) | ResendError::AddressFinal) => {
             DetailPageState { error: Some(lang.text("requests-final")), ..DetailPageState::default() }
@@ -248,7 +248,7 @@ async fn offer_merge(visitor: &AuthenticatedRequest, id: RequestId) -> Result<Re
     });
     let key = match response.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=asked"))),
-        Err(MergeRegistrationError::Outbox(_)) => "requests-no-mail",
+        Err(MergeRegistrationError::Outbox(_)) => "requests-no-email",
         Err(error) => {
             tracing::info!(
                 reason = DomainError::from(error).code,

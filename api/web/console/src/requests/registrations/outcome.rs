@@ -100,17 +100,17 @@ pub(super) fn describe_outcomes(
                 describe_decision(lang, &name, decider_name.as_deref(), ["requests-approved", "requests-approved-by"])
             }
             RequestStatus::Rejected => {
-                describe_decision(lang, &name, decider_name.as_deref(), ["requests-refused", "requests-refused-by"])
+                describe_decision(lang, &name, decider_name.as_deref(), ["requests-rejected", "requests-rejected-by"])
             }
             RequestStatus::New | RequestStatus::Confirmed => {
                 let reason = lang.text(match code {
-                    "name-taken" => "requests-why-name",
-                    "email-taken" => "requests-why-email",
-                    "identity-taken" => "requests-why-certificate",
-                    "erased" => "requests-why-erased",
-                    _ => "requests-why-other",
+                    "name-taken" => "requests-explain-name",
+                    "email-taken" => "requests-explain-email",
+                    "identity-taken" => "requests-explain-certificate",
+                    "erased" => "requests-explain-erased",
+                    _ => "requests-explain-other",
                 });
-                message_with_two_texts(lang, "requests-waits-on", ("name", &name), ("why", &reason))
+                message_with_two_texts(lang, "requests-waits-on", ("name", &name), ("reason", &reason))
             }
         });
     }

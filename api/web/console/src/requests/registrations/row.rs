@@ -86,7 +86,7 @@ pub(super) fn describe_duplicate(lang: Lang, item: &PossibleDuplicate) -> Safe<S
     });
     let reason = lang.format_list(&reason.collect::<Vec<_>>());
     let name = format!("{} ({})", isolate(&display_name(&item.row)), isolate(&item.row.user_name));
-    message_with_html(lang, "requests-alike", &[("name", name), ("why", plain(&reason).0)])
+    message_with_html(lang, "requests-alike", &[("name", name), ("reason", plain(&reason).0)])
 }
 
 /// Describes the invitation of an applicant who responded to one but still needs approval.
@@ -127,7 +127,7 @@ impl RegistrationRow {
             ticked: visit.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", item.request.key.1)),
             name: row.full_name(),
             proved: row.proved,
-            waits: lang.with("requests-waits", "span", duration),
+            waits: lang.with("requests-waits", "duration", duration),
             groups: item.groups,
             warnings,
             email: row.email,

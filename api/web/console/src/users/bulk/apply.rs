@@ -43,13 +43,13 @@ enum SkipReason {
 impl SkipReason {
     fn message(self, lang: Lang, name: &str) -> String {
         let reason = match self {
-            Self::Denied => "people-not-allowed",
-            Self::Rejected("last-administrator") => "people-not-last",
-            Self::Rejected("too-many-groups") => "people-not-many",
-            Self::Rejected("no-such-user" | "no-such-group") => "people-not-gone",
-            Self::Rejected(_) => "people-not-possible",
-            Self::OutcomeUnknown => "people-not-known",
-            Self::Unavailable => "people-not-now",
+            Self::Denied => "users-not-allowed",
+            Self::Rejected("last-administrator") => "users-not-last",
+            Self::Rejected("too-many-groups") => "users-not-many",
+            Self::Rejected("no-such-user" | "no-such-group") => "users-not-gone",
+            Self::Rejected(_) => "users-not-possible",
+            Self::OutcomeUnknown => "users-not-known",
+            Self::Unavailable => "users-not-now",
         };
         lang.with(reason, "name", name)
     }
@@ -135,11 +135,11 @@ pub(super) async fn apply_to_all(
 
 const fn result_keys(kind: BulkActionKind) -> (&'static str, &'static str) {
     match kind {
-        BulkActionKind::Suspend => ("people-done-suspend-one", "people-done-suspend"),
-        BulkActionKind::Resume => ("people-done-let-in-one", "people-done-let-in"),
-        BulkActionKind::AddToGroup => ("people-done-join-one", "people-done-join"),
-        BulkActionKind::RemoveFromGroup => ("people-done-leave-one", "people-done-leave"),
-        BulkActionKind::SetExpiry => ("people-done-end-one", "people-done-end"),
+        BulkActionKind::Suspend => ("users-done-suspend-one", "users-done-suspend"),
+        BulkActionKind::Resume => ("users-done-resume-one", "users-done-resume"),
+        BulkActionKind::AddToGroup => ("users-done-join-one", "users-done-join"),
+        BulkActionKind::RemoveFromGroup => ("users-done-leave-one", "users-done-leave"),
+        BulkActionKind::SetExpiry => ("users-done-end-one", "users-done-end"),
     }
 }
 
@@ -168,13 +168,13 @@ impl BulkActionSummary {
                 changed,
             ));
         } else if failure == 0 {
-            all.push(lang.text("people-was-so"));
+            all.push(lang.text("users-was-so"));
         }
         let listed: Vec<(ResourceId, SkipReason)> = self.rejected.iter().copied().take(MAX_LISTED_NAMES).collect();
         let names = load_names(visitor, &listed.iter().map(|(id, _)| *id).collect::<Vec<_>>()).await?;
         all.extend(names.iter().zip(listed).map(|(name, (_, reason))| reason.message(lang, name)));
         if failure > MAX_LISTED_NAMES {
-            all.push(lang.with("people-not-more", "number", lang.format_number(failure - MAX_LISTED_NAMES)));
+            all.push(lang.with("users-not-more", "number", lang.format_number(failure - MAX_LISTED_NAMES)));
         }
         Ok(self.with_undo(multiline_outcome(all, failure == 0), return_to))
     }
@@ -228,7 +228,7 @@ pub(super) async fn undo_memberships(
         failure += usize::from(!done.await?);
     }
     Ok(match failure {
-        0 => FlashMessage::success(lang.text("people-back")),
-        some => FlashMessage::failure(lang.with("people-not-back", "count", some)),
+        0 => FlashMessage::success(lang.text("users-back")),
+        some => FlashMessage::failure(lang.with("users-not-back", "count", some)),
     })
 }

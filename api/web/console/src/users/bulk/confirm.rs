@@ -50,22 +50,22 @@ pub(super) fn format_for_users(lang: Lang, (one, several): (&str, &str), names: 
 
 const fn title_keys(kind: BulkActionKind) -> (&'static str, &'static str) {
     match kind {
-        BulkActionKind::Suspend => ("people-ask-suspend-one", "people-ask-suspend"),
-        BulkActionKind::Resume => ("people-ask-let-in-one", "people-ask-let-in"),
-        BulkActionKind::AddToGroup => ("people-ask-join-one", "people-ask-join"),
-        BulkActionKind::RemoveFromGroup => ("people-ask-leave-one", "people-ask-leave"),
-        BulkActionKind::SetExpiry => ("people-ask-end-one", "people-ask-end"),
+        BulkActionKind::Suspend => ("users-ask-suspend-one", "users-ask-suspend"),
+        BulkActionKind::Resume => ("users-ask-resume-one", "users-ask-resume"),
+        BulkActionKind::AddToGroup => ("users-ask-join-one", "users-ask-join"),
+        BulkActionKind::RemoveFromGroup => ("users-ask-leave-one", "users-ask-leave"),
+        BulkActionKind::SetExpiry => ("users-ask-end-one", "users-ask-end"),
     }
 }
 
 /// Returns the message key for an action's button.
 pub(crate) const fn label_key(kind: BulkActionKind) -> &'static str {
     match kind {
-        BulkActionKind::Suspend => "people-suspend",
-        BulkActionKind::Resume => "people-let-in",
-        BulkActionKind::AddToGroup => "people-join",
-        BulkActionKind::RemoveFromGroup => "people-leave",
-        BulkActionKind::SetExpiry => "people-end",
+        BulkActionKind::Suspend => "users-suspend",
+        BulkActionKind::Resume => "users-resume",
+        BulkActionKind::AddToGroup => "users-join",
+        BulkActionKind::RemoveFromGroup => "users-leave",
+        BulkActionKind::SetExpiry => "users-end",
     }
 }
 
@@ -75,12 +75,12 @@ fn describe_selection(lang: Lang, prompt: &BulkPrompt) -> Option<Safe<String>> {
     match &prompt.selection {
         _ if ids.len() == 1 => None,
         UserSelection::Matching(filter) => {
-            Some(plain(&lang.with("people-ask-all", "people", filter.describe_count(lang, Some(ids.len())))))
+            Some(plain(&lang.with("users-ask-all", "users", filter.describe_count(lang, Some(ids.len())))))
         }
         UserSelection::Ids(_) if ids.len() > MAX_LISTED_NAMES => None,
         UserSelection::Ids(_) => {
             let names: Vec<String> = names.iter().map(|name| isolate(name)).collect();
-            Some(message_with_html(lang, "people-ask-these", &[("names", names.join(", "))]))
+            Some(message_with_html(lang, "users-ask-these", &[("names", names.join(", "))]))
         }
     }
 }
@@ -103,18 +103,18 @@ async fn describe_effects(visitor: &AuthenticatedRequest, prompt: &BulkPrompt) -
                 Ok(Some((reader.sessions(id)?.len(), reader.client_access(id)?.clients.len())))
             });
             let Some((sessions, clients)) = counts.await? else {
-                return Ok(vec![lang.text("people-ask-suspended")]);
+                return Ok(vec![lang.text("users-ask-suspended")]);
             };
-            let counted = [("people-ask-sessions", sessions), ("people-ask-applications", clients)];
-            let mut all = vec![lang.text("people-ask-suspended-one")];
+            let counted = [("users-ask-sessions", sessions), ("users-ask-applications", clients)];
+            let mut all = vec![lang.text("users-ask-suspended-one")];
             all.extend(
                 counted.into_iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.with(key, "count", count)),
             );
             all
         }
-        (BulkActionKind::Suspend, None) => vec![lang.text("people-ask-suspended")],
-        (BulkActionKind::Resume, _) => vec![lang.text("people-ask-let-in-means")],
-        (BulkActionKind::SetExpiry, _) => vec![lang.text("people-ask-end-means")],
+        (BulkActionKind::Suspend, None) => vec![lang.text("users-ask-suspended")],
+        (BulkActionKind::Resume, _) => vec![lang.text("users-ask-resume-means")],
+        (BulkActionKind::SetExpiry, _) => vec![lang.text("users-ask-end-means")],
         (BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup, _) => Vec::new(),
     })
 }
@@ -124,9 +124,9 @@ pub(super) async fn render(visitor: &AuthenticatedRequest, prompt: BulkPrompt) -
     let (lang, count) = (visitor.lang(), prompt.found.ids.len());
     let mut paragraphs: Vec<Safe<String>> = prompt.progress.iter().map(|line| plain(line)).collect();
     if !prompt.progress.is_empty() {
-        paragraphs.push(plain(&lang.text("people-ask-left")));
+        paragraphs.push(plain(&lang.text("users-ask-left")));
     } else if visitor.form().has("sure") && prompt.errors.is_empty() {
-        paragraphs.push(plain(&lang.text("people-ask-changed")));
+        paragraphs.push(plain(&lang.text("users-ask-changed")));
     }
     paragraphs.extend(describe_selection(lang, &prompt));
     paragraphs.extend(describe_effects(visitor, &prompt).await?.iter().map(|line| plain(line)));

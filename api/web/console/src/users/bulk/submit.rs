@@ -175,7 +175,7 @@ async fn parse_action(
         BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup => {
             match picker::parse_selection(visitor, GROUP, &GroupScope::managed(visitor).await?).await? {
                 GroupSelection::Group { id, .. } => Ok(with_group(id)),
-                GroupSelection::Empty => Err(FormErrors::single(GROUP, lang.text("people-need-group"))),
+                GroupSelection::Empty => Err(FormErrors::single(GROUP, lang.text("users-need-group"))),
                 GroupSelection::Unknown => Err(FormErrors::single(GROUP, lang.text("tree-unknown"))),
             }
         }
@@ -193,12 +193,12 @@ async fn build_inputs(visitor: &AuthenticatedRequest, kind: BulkActionKind) -> R
     let lang = visitor.lang();
     match kind {
         BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup => {
-            let field = FormInput::single_line(GROUP, lang.text("people-group"), "off");
+            let field = FormInput::single_line(GROUP, lang.text("users-group"), "off");
             picker::build_inputs(visitor, field, &GroupScope::managed(visitor).await?).await
         }
         BulkActionKind::SetExpiry => {
-            let field = FormInput::single_line(DAY, lang.text("people-last-day"), "off");
-            let hint = lang.text("people-last-day-hint");
+            let field = FormInput::single_line(DAY, lang.text("users-last-day"), "off");
+            let hint = lang.text("users-last-day-hint");
             Ok(vec![FormInput { hint, required: false, max: 32, ..field }.with_submitted(visitor.form())])
         }
         BulkActionKind::Suspend | BulkActionKind::Resume => Ok(Vec::new()),
@@ -208,10 +208,10 @@ async fn build_inputs(visitor: &AuthenticatedRequest, kind: BulkActionKind) -> R
 /// Returns the outcome for an action that would affect no user.
 fn no_targets_outcome(lang: Lang, kind: BulkActionKind, selection: &UserSelection) -> FlashMessage {
     FlashMessage::failure(match (kind, selection) {
-        (_, UserSelection::Ids(ids)) if ids.is_empty() => lang.text("people-none-chosen"),
-        (BulkActionKind::Suspend, _) => lang.text("people-none-to-suspend"),
-        (BulkActionKind::Resume, _) => lang.text("people-none-to-let-in"),
-        _ => lang.text("people-gone"),
+        (_, UserSelection::Ids(ids)) if ids.is_empty() => lang.text("users-none-chosen"),
+        (BulkActionKind::Suspend, _) => lang.text("users-none-to-suspend"),
+        (BulkActionKind::Resume, _) => lang.text("users-none-to-resume"),
+        _ => lang.text("users-gone"),
     })
 }
 

@@ -29,13 +29,12 @@ pub(super) fn aup_row(
     let button = |step, key: &str| SectionButton::user_action(lang.text(key), id, step, &[]);
     let mut buttons = Vec::new();
     if visitor.has_permission(view, Permission::Administer)? {
-        buttons.extend(signed.map(|_| button(UserAction::RequireAupSignature, "person-ask-again")));
-        buttons.extend((!is_current).then(|| button(UserAction::RecordAupSignature, "person-sign-for")));
+        buttons.extend(signed.map(|_| button(UserAction::RequireAupSignature, "user-ask-again")));
+        buttons.extend((!is_current).then(|| button(UserAction::RecordAupSignature, "user-sign-for")));
     }
-    let outdated = signed.filter(|_| !is_current).map(|_| lang.text("person-rules-former"));
+    let outdated = signed.filter(|_| !is_current).map(|_| lang.text("user-aup-former"));
     Ok(Some(SectionRow {
-        label: signed
-            .map_or_else(|| lang.text("person-rules-unsigned"), |at| lang.with("person-rules-signed", "day", day(at))),
+        label: signed.map_or_else(|| lang.text("user-aup-unsigned"), |at| lang.with("user-aup-signed", "day", day(at))),
         href: None,
         details: outdated.into_iter().collect(),
         buttons,
@@ -51,7 +50,7 @@ pub(super) fn attribute_sections(
     let (lang, id) = (visitor.lang(), user.key.1);
     let is_administrator = visitor.has_permission(view, Permission::Administer)?;
     let line = |(name, value): (String, &str), step| {
-        let text = lang.with("person-remove-note", "name", name.as_str());
+        let text = lang.with("user-remove-note", "name", name.as_str());
         let remove = || SectionButton::user_action(text, id, step, &[("name", &name)]);
         let buttons = is_administrator.then(remove).into_iter().collect();
         let details = Some(value.to_owned()).filter(|value| !value.is_empty()).into_iter().collect();
@@ -66,8 +65,8 @@ pub(super) fn attribute_sections(
         .iter()
         .map(|item| line((label(&item.prefix, &item.name), &item.value), UserAction::RemoveLabel));
     Ok([
-        UserSection::new(lang, "attributes", "person-attributes", attributes.collect()),
-        UserSection::new(lang, "labels", "person-labels", labels.collect()),
+        UserSection::new(lang, "attributes", "user-attributes", attributes.collect()),
+        UserSection::new(lang, "labels", "user-labels", labels.collect()),
     ])
 }
 
@@ -85,12 +84,12 @@ pub(super) fn extra_buttons(
     );
     let can_link_certificate = is_allowed(visitor, view, Permission::LinkCertificate(id))?;
     let all = [
-        (is_administrator, UserAction::GrantRole, "person-give-role"),
-        (can_link_certificate, UserAction::AddCertificate, "person-add-certificate"),
-        (can_link, UserAction::AddKey, "person-add-key"),
-        (can_edit, UserAction::AddLogin, "person-add-login"),
-        (is_administrator, UserAction::SetAttribute, "person-set-attribute"),
-        (is_administrator, UserAction::SetLabel, "person-set-label"),
+        (is_administrator, UserAction::GrantRole, "user-give-role"),
+        (can_link_certificate, UserAction::AddCertificate, "user-add-certificate"),
+        (can_link, UserAction::AddKey, "user-add-key"),
+        (can_edit, UserAction::AddLogin, "user-add-login"),
+        (is_administrator, UserAction::SetAttribute, "user-set-attribute"),
+        (is_administrator, UserAction::SetLabel, "user-set-label"),
     ];
     let all = all.into_iter().filter(|(allowed, ..)| *allowed);
     Ok(all.map(|(_, step, key)| SectionButton::user_action(lang.text(key), id, step, &[])).collect())
@@ -106,24 +105,24 @@ pub(super) fn account_section(
     let (lang, id, row) = (visitor.lang(), user.key.1, &user.row);
     let can_edit = is_allowed(visitor, view, Permission::UpdateUser(id))?;
     let ends = (row.end_time_ms != 0).then(|| time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).text);
-    let ends = ends.map(|day| SectionRow { label: lang.with("person-ends", "day", day), ..SectionRow::default() });
-    let mut section = UserSection::new(lang, "account", "person-account", ends.into_iter().chain(aup).collect());
+    let ends = ends.map(|day| SectionRow { label: lang.with("user-ends", "day", day), ..SectionRow::default() });
+    let mut section = UserSection::new(lang, "account", "user-account", ends.into_iter().chain(aup).collect());
     if is_allowed(visitor, view, Permission::SetExpiry(id))? {
-        section.buttons.push(SectionButton::bulk_action(lang.text("people-end"), id, BulkActionKind::SetExpiry, ""));
+        section.buttons.push(SectionButton::bulk_action(lang.text("users-end"), id, BulkActionKind::SetExpiry, ""));
     }
     // Users cannot lock themselves out here.
     if can_edit && id != visitor.user_id() {
         if row.status()? != UserStatus::Suspended {
             section.buttons.push(SectionButton::bulk_action(
-                lang.text("people-suspend"),
+                lang.text("users-suspend"),
                 id,
                 BulkActionKind::Suspend,
                 "",
             ));
         }
-        section.buttons.push(SectionButton::user_action(lang.text("person-delete"), id, UserAction::Delete, &[]));
+        section.buttons.push(SectionButton::user_action(lang.text("user-delete"), id, UserAction::Delete, &[]));
         if visitor.has_permission(view, Permission::Administer)? {
-            section.buttons.push(SectionButton::user_action(lang.text("person-erase"), id, UserAction::Erase, &[]));
+            section.buttons.push(SectionButton::user_action(lang.text("user-erase"), id, UserAction::Erase, &[]));
         }
     }
     Ok(section)

@@ -25,9 +25,9 @@ fn factors_row(visitor: &AuthenticatedRequest, view: &View<'_>, id: UserId) -> R
         return Ok(None);
     }
     let app = all.app.iter().map(|_| lang.text("factor-app"));
-    let passkeys = (!all.passkeys.is_empty()).then(|| lang.with("person-passkeys", "count", all.passkeys.len()));
+    let passkeys = (!all.passkeys.is_empty()).then(|| lang.with("user-passkeys", "count", all.passkeys.len()));
     let reset = is_allowed(visitor, view, Permission::ResetFactors(id))?
-        .then(|| SectionButton::user_action(lang.text("person-reset-factors"), id, UserAction::ResetFactors, &[]));
+        .then(|| SectionButton::user_action(lang.text("user-reset-factors"), id, UserAction::ResetFactors, &[]));
     Ok(Some(SectionRow {
         label: lang.text("factor-heading"),
         details: app.chain(passkeys).collect(),
@@ -51,11 +51,11 @@ pub(super) fn credentials_section(
     let has_password = reader.has_password(id)?;
     let is_forbidden = woad_identity::password::find_forbidding_source(view, user)?.is_some();
     let can_edit = can_edit && !is_forbidden;
-    let no_password = if is_forbidden { "person-password-forbidden" } else { "person-password-none" };
+    let no_password = if is_forbidden { "user-password-forbidden" } else { "user-password-none" };
     let can_email = forgotten_password::is_available(&visitor.page.call.realm.row) && row.primary_email().is_some();
     let link = |action: UserAction, key: &str| SectionButton::user_action(lang.text(key), id, action, &[]);
-    let email_button = (can_edit && can_email).then(|| link(UserAction::EmailLink, "person-mail-link"));
-    let show_button = can_edit.then(|| link(UserAction::ShowLink, "person-show-link"));
+    let email_button = (can_edit && can_email).then(|| link(UserAction::EmailLink, "user-email-link"));
+    let show_button = can_edit.then(|| link(UserAction::ShowLink, "user-show-link"));
     let mut lines = vec![SectionRow {
         label: lang.text("account-password"),
         details: if has_password { Vec::new() } else { vec![lang.text(no_password)] },
@@ -64,7 +64,7 @@ pub(super) fn credentials_section(
     }];
     let remove = |label: &str, action: UserAction, fields: &[(&str, &str)]| {
         can_link
-            .then(|| SectionButton::user_action(lang.with("person-unlink", "what", label), id, action, fields))
+            .then(|| SectionButton::user_action(lang.with("user-unlink", "what", label), id, action, fields))
             .into_iter()
             .collect()
     };
@@ -74,7 +74,7 @@ pub(super) fn credentials_section(
             |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
         let subject = readable(&item.subject);
         let label = label_or(&item.label, subject.rsplit("/CN=").next().unwrap_or_default());
-        let expired = item.not_after().filter(|at| *at <= now.seconds()).map(|_| lang.text("person-certificate-ended"));
+        let expired = item.not_after().filter(|at| *at <= now.seconds()).map(|_| lang.text("user-certificate-ended"));
         SectionRow {
             details: [lang.text("account-identity-certificate"), subject].into_iter().chain(expired).collect(),
             buttons: remove(
@@ -110,7 +110,7 @@ pub(super) fn credentials_section(
     lines.extend(row.certificates.iter().map(certificate));
     lines.extend(row.ssh_keys.iter().map(key));
     lines.extend(row.linked.iter().map(login));
-    Ok(UserSection::new(lang, "signing-in", "person-signing-in", lines))
+    Ok(UserSection::new(lang, "signing-in", "user-signing-in", lines))
 }
 
 /// Builds the row for the user's sessions. Returns `None` if there is no session or sign-in to show, or the caller may
@@ -129,12 +129,12 @@ pub(super) fn sessions_row(
     if count == 0 && last.is_none() {
         return Ok(None);
     }
-    let last = last.map(|at| lang.with("person-last-login", "day", time_format::format_date(lang, at.0).text));
+    let last = last.map(|at| lang.with("user-last-login", "day", time_format::format_date(lang, at.0).text));
     let end = (count > 0 && is_allowed(visitor, view, Permission::ManageSessions(id))?).then(|| {
         SectionButton::user_action(lang.text("account-session-end-all"), id, UserAction::SignOutEverywhere, &[])
     });
     Ok(Some(SectionRow {
-        label: lang.with("person-sessions", "count", count),
+        label: lang.with("user-sessions", "count", count),
         details: last.into_iter().collect(),
         buttons: end.into_iter().collect(),
         ..SectionRow::default()
@@ -158,13 +158,13 @@ pub(super) fn clients_section(
         for access in reader.client_access(id)?.clients {
             let item_label = client_summary::display_name(&access.client).to_owned();
             let client = &access.client.key.1;
-            let label = lang.with("person-withdraw-access", "application", item_label.as_str());
+            let label = lang.with("user-revoke-access", "application", item_label.as_str());
             let revoke =
                 || SectionButton::user_action(label, id, UserAction::RevokeConsent, &[("client", client.as_str())]);
             let since = time_format::format_date(lang, access.since_ms).text;
             lines.push(SectionRow {
                 href: href(client),
-                details: vec![lang.with("person-access-since", "day", since)],
+                details: vec![lang.with("user-access-since", "day", since)],
                 buttons: can_act.then(revoke).into_iter().collect(),
                 label: item_label,
             });
@@ -174,10 +174,10 @@ pub(super) fn clients_section(
             lines.push(SectionRow {
                 label: client_summary::display_name(&client).to_owned(),
                 href: href(&client.key.1),
-                details: vec![lang.text("person-application-own")],
+                details: vec![lang.text("user-application-own")],
                 buttons: Vec::new(),
             });
         }
     }
-    Ok(UserSection::new(lang, "applications", "person-applications", lines))
+    Ok(UserSection::new(lang, "applications", "user-applications", lines))
 }

@@ -38,38 +38,38 @@ const fn title_and_submit_keys(action: UserAction) -> Option<(&'static str, &'st
         UserAction::EmailLink | UserAction::ShowLink | UserAction::RemoveAttribute | UserAction::RemoveLabel => {
             return None;
         }
-        UserAction::ResetFactors => ("person-ask-reset-factors", "person-reset-factors"),
-        UserAction::SignOutEverywhere => ("person-ask-end-access", "account-session-end-all"),
-        UserAction::RevokeConsent => ("person-ask-withdraw", "person-withdraw"),
-        UserAction::AddCertificate => ("person-ask-certificate", "person-add"),
-        UserAction::AddKey => ("person-ask-key", "person-add"),
-        UserAction::AddLogin => ("person-ask-login", "person-add"),
+        UserAction::ResetFactors => ("user-ask-reset-factors", "user-reset-factors"),
+        UserAction::SignOutEverywhere => ("user-ask-end-access", "account-session-end-all"),
+        UserAction::RevokeConsent => ("user-ask-revoke", "user-revoke"),
+        UserAction::AddCertificate => ("user-ask-certificate", "user-add"),
+        UserAction::AddKey => ("user-ask-key", "user-add"),
+        UserAction::AddLogin => ("user-ask-login", "user-add"),
         UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::RemoveLogin => {
-            ("person-ask-unlink", "person-unlink-it")
+            ("user-ask-unlink", "user-unlink-it")
         }
-        UserAction::GrantRole => ("person-ask-role", "person-give"),
-        UserAction::RevokeRole => ("person-ask-withdraw-role", "person-withdraw"),
-        UserAction::RequireAupSignature => ("person-ask-sign-again", "person-ask-again"),
-        UserAction::RecordAupSignature => ("person-ask-sign-for", "person-sign-for"),
-        UserAction::SetAttribute => ("person-ask-attribute", "profile-save"),
-        UserAction::SetLabel => ("person-ask-label", "profile-save"),
-        UserAction::Delete => ("person-ask-delete", "person-delete"),
-        UserAction::Erase => ("person-ask-erase", "person-erase"),
+        UserAction::GrantRole => ("user-ask-role", "user-give"),
+        UserAction::RevokeRole => ("user-ask-revoke-role", "user-revoke"),
+        UserAction::RequireAupSignature => ("user-ask-sign-again", "user-ask-again"),
+        UserAction::RecordAupSignature => ("user-ask-sign-for", "user-sign-for"),
+        UserAction::SetAttribute => ("user-ask-attribute", "profile-save"),
+        UserAction::SetLabel => ("user-ask-label", "profile-save"),
+        UserAction::Delete => ("user-ask-delete", "user-delete"),
+        UserAction::Erase => ("user-ask-erase", "user-erase"),
     })
 }
 
 /// Returns the message key that describes an action's effect on the user.
 const fn effect_key(action: UserAction) -> Option<&'static str> {
     Some(match action {
-        UserAction::ResetFactors => "person-means-reset-factors",
-        UserAction::SignOutEverywhere => "person-means-end-access",
-        UserAction::RevokeConsent => "person-means-withdraw",
-        UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::RemoveLogin => "person-means-unlink",
-        UserAction::RevokeRole => "person-means-withdraw-role",
-        UserAction::RequireAupSignature => "person-means-sign-again",
-        UserAction::SetAttribute => "person-means-attribute",
-        UserAction::Delete => "person-means-delete",
-        UserAction::Erase => "person-means-erase",
+        UserAction::ResetFactors => "user-means-reset-factors",
+        UserAction::SignOutEverywhere => "user-means-end-access",
+        UserAction::RevokeConsent => "user-means-revoke",
+        UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::RemoveLogin => "user-means-unlink",
+        UserAction::RevokeRole => "user-means-revoke-role",
+        UserAction::RequireAupSignature => "user-means-sign-again",
+        UserAction::SetAttribute => "user-means-attribute",
+        UserAction::Delete => "user-means-delete",
+        UserAction::Erase => "user-means-erase",
         _ => return None,
     })
 }
@@ -84,13 +84,10 @@ fn deletion_counts(
     let (id, row) = (user.key.1, &user.row);
     let groups = visitor.authorize_read(view, Permission::ReadUserGroups(id))?.user_memberships(id)?.len();
     let identities = row.certificates.len() + row.ssh_keys.len() + row.linked.len();
-    let mut all = vec![("person-loses-groups", groups), ("person-loses-identities", identities)];
+    let mut all = vec![("user-loses-groups", groups), ("user-loses-identities", identities)];
     all.extend(usage_counts(visitor, view, user)?);
     if visitor.has_permission(view, Permission::ReadOwned(id))? {
-        all.push((
-            "person-loses-own",
-            visitor.authorize_read(view, Permission::ReadOwned(id))?.owned_clients(id)?.len(),
-        ));
+        all.push(("user-loses-own", visitor.authorize_read(view, Permission::ReadOwned(id))?.owned_clients(id)?.len()));
     }
     Ok(all)
 }
@@ -107,7 +104,7 @@ fn usage_counts(
     }
     let reader = visitor.authorize_read(view, Permission::ReadOwned(id))?;
     let clients = reader.client_access(id)?.clients.len();
-    Ok(vec![("people-ask-sessions", reader.sessions(id)?.len()), ("people-ask-applications", clients)])
+    Ok(vec![("users-ask-sessions", reader.sessions(id)?.len()), ("users-ask-applications", clients)])
 }
 
 fn text_input(lang: Lang, id: &str, key: &str) -> FormInput {
@@ -124,11 +121,11 @@ fn role_input(lang: Lang) -> FormInput {
         ..InputChoice::new(role.name(), lang.text(key))
     };
     let manager = InputChoice {
-        hint: lang.text("person-role-manager-gives"),
-        ..InputChoice::new(MANAGER, lang.text("person-role-managing"))
+        hint: lang.text("user-role-manager-gives"),
+        ..InputChoice::new(MANAGER, lang.text("user-role-managing"))
     };
     let choices = roles::REALM_ROLES.iter().map(choice).chain([manager]).collect();
-    FormInput { typed: InputKind::Radio(choices), ..text_input(lang, ROLE, "person-role") }
+    FormInput { typed: InputKind::Radio(choices), ..text_input(lang, ROLE, "user-role") }
 }
 
 async fn build_inputs(visitor: &AuthenticatedRequest, action: UserAction) -> Result<Vec<FormInput>, PageError> {
@@ -140,54 +137,54 @@ async fn build_inputs(visitor: &AuthenticatedRequest, action: UserAction) -> Res
                 FormInput {
                     typed: InputKind::TextArea,
                     max: 16_384,
-                    ..text_input(lang, CERTIFICATE, "person-certificate")
+                    ..text_input(lang, CERTIFICATE, "user-certificate")
                 },
-                lang.text("person-certificate-hint"),
+                lang.text("user-certificate-hint"),
             ),
             make_optional(
                 FormInput { max: 1024, ..text_input(lang, SUBJECT, "certificate-subject") },
-                lang.text("person-names-hint"),
+                lang.text("user-names-hint"),
             ),
             make_optional(FormInput { max: 1024, ..text_input(lang, ISSUER, "certificate-issuer") }, String::new()),
         ],
         UserAction::AddKey => {
-            let hint = lang.text("person-key-hint");
-            vec![FormInput { typed: InputKind::TextArea, max: 16_384, hint, ..text_input(lang, KEY, "person-key") }]
+            let hint = lang.text("user-key-hint");
+            vec![FormInput { typed: InputKind::TextArea, max: 16_384, hint, ..text_input(lang, KEY, "user-key") }]
         }
         UserAction::AddLogin => {
             let kinds = [(LinkedIdentity::OIDC, "OpenID Connect"), (LinkedIdentity::SAML, "SAML")];
             let kinds = kinds.map(|(kind, name)| InputChoice::new(kind.to_string(), name));
             vec![
-                FormInput { typed: InputKind::Radio(kinds.into()), ..text_input(lang, KIND, "person-login-kind") },
+                FormInput { typed: InputKind::Radio(kinds.into()), ..text_input(lang, KIND, "user-login-kind") },
                 FormInput {
                     max: 1024,
-                    hint: lang.text("person-login-issuer-hint"),
-                    ..text_input(lang, ISSUER, "person-login-issuer")
+                    hint: lang.text("user-login-issuer-hint"),
+                    ..text_input(lang, ISSUER, "user-login-issuer")
                 },
                 FormInput {
                     max: 1024,
-                    hint: lang.text("person-login-subject-hint"),
-                    ..text_input(lang, SUBJECT, "person-login-subject")
+                    hint: lang.text("user-login-subject-hint"),
+                    ..text_input(lang, SUBJECT, "user-login-subject")
                 },
             ]
         }
-        UserAction::GrantRole => vec![role_input(lang), day("person-role-until", "person-role-until-hint")],
-        UserAction::RecordAupSignature => vec![day("person-signed-on", "person-signed-on-hint")],
+        UserAction::GrantRole => vec![role_input(lang), day("user-role-until", "user-role-until-hint")],
+        UserAction::RecordAupSignature => vec![day("user-signed-on", "user-signed-on-hint")],
         UserAction::SetAttribute => {
             vec![
-                FormInput { max: 64, ..text_input(lang, NAME, "person-note-name") },
-                make_optional(text_input(lang, VALUE, "person-note-value"), String::new()),
+                FormInput { max: 64, ..text_input(lang, NAME, "user-note-name") },
+                make_optional(text_input(lang, VALUE, "user-note-value"), String::new()),
             ]
         }
         UserAction::SetLabel => vec![
-            FormInput { max: 321, hint: lang.text("person-label-hint"), ..text_input(lang, NAME, "person-note-name") },
-            make_optional(FormInput { max: 64, ..text_input(lang, VALUE, "person-note-value") }, String::new()),
+            FormInput { max: 321, hint: lang.text("user-label-hint"), ..text_input(lang, NAME, "user-note-name") },
+            make_optional(FormInput { max: 64, ..text_input(lang, VALUE, "user-note-value") }, String::new()),
         ],
         _ => Vec::new(),
     };
     all = all.into_iter().map(|input| input.with_submitted(visitor.form())).collect();
     if action == UserAction::GrantRole {
-        let group = FormInput { required: false, ..text_input(lang, GROUP, "person-role-group") };
+        let group = FormInput { required: false, ..text_input(lang, GROUP, "user-role-group") };
         let group = picker::build_inputs(visitor, group, &GroupScope::managed(visitor).await?).await?;
         drop(all.splice(1..1, group));
     }

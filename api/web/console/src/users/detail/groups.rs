@@ -36,12 +36,12 @@ pub(super) fn groups_section(
     let (mut lines, are_few) = (Vec::new(), all.len() <= MAX_GROUPS_WITH_BUTTONS);
     for ((name, group, row), (_, can_manage)) in all.iter().zip(allowed).filter(|(_, (can_read, _))| *can_read) {
         let day = |key: &str, ms: u64| lang.with(key, "day", time_format::format_date(lang, ms).text);
-        let from = (row.starts_ms > now_ms).then(|| day("person-group-from", row.starts_ms));
+        let from = (row.starts_ms > now_ms).then(|| day("user-group-from", row.starts_ms));
         // An expiry at midnight is shown as the day before.
-        let until = (row.ends_ms != 0).then(|| day("person-group-until", row.ends_ms.saturating_sub(1)));
+        let until = (row.ends_ms != 0).then(|| day("user-group-until", row.ends_ms.saturating_sub(1)));
         let leave = || {
             SectionButton::bulk_action(
-                lang.with("person-leave", "group", name.as_str()),
+                lang.with("user-leave", "group", name.as_str()),
                 id,
                 BulkActionKind::RemoveFromGroup,
                 &group.to_string(),
@@ -54,15 +54,15 @@ pub(super) fn groups_section(
             buttons: (can_manage && are_few).then(leave).into_iter().collect(),
         });
     }
-    let mut section = UserSection::new(lang, "groups", "person-groups", lines);
-    section.none = lang.text("person-groups-none");
+    let mut section = UserSection::new(lang, "groups", "user-groups", lines);
+    section.none = lang.text("user-groups-none");
     if visitor.has_permission(view, Permission::CreateSubgroups)? {
-        section.buttons.push(SectionButton::bulk_action(lang.text("people-join"), id, BulkActionKind::AddToGroup, ""));
-        section.buttons.extend(
-            (!are_few).then(|| {
-                SectionButton::bulk_action(lang.text("people-leave"), id, BulkActionKind::RemoveFromGroup, "")
-            }),
-        );
+        section.buttons.push(SectionButton::bulk_action(lang.text("users-join"), id, BulkActionKind::AddToGroup, ""));
+        section
+            .buttons
+            .extend((!are_few).then(|| {
+                SectionButton::bulk_action(lang.text("users-leave"), id, BulkActionKind::RemoveFromGroup, "")
+            }));
     }
     Ok(section)
 }
@@ -81,21 +81,21 @@ pub(super) fn roles_section(
         let group_name =
             held.role.group().map(|group| reader.full_name(group)).transpose()?.flatten().unwrap_or_default();
         let item_label =
-            roles::label(lang, held.role).unwrap_or_else(|| lang.with("person-role-manager", "group", group_name));
+            roles::label(lang, held.role).unwrap_or_else(|| lang.with("user-role-manager", "group", group_name));
         let by = held.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
         let until = (held.ends_ms != 0).then(|| time_format::format_date(lang, held.ends_ms.saturating_sub(1)).text);
-        let until = until.map(|day| lang.with("person-group-until", "day", day));
+        let until = until.map(|day| lang.with("user-group-until", "day", day));
         let is_direct = by.is_none();
         let revoke = || {
-            let label = lang.with("person-withdraw-role", "role", item_label.as_str());
+            let label = lang.with("user-revoke-role", "role", item_label.as_str());
             SectionButton::user_action(label, id, UserAction::RevokeRole, &[("role", &held.role.to_string())])
         };
         lines.push(SectionRow {
             buttons: (is_administrator && is_direct).then(revoke).into_iter().collect(),
-            details: by.map(|group| lang.with("person-role-by", "group", group)).into_iter().chain(until).collect(),
+            details: by.map(|group| lang.with("user-role-by", "group", group)).into_iter().chain(until).collect(),
             href: held.role.group().map(|group| format!("/groups/{group}")),
             label: item_label,
         });
     }
-    Ok(UserSection::new(lang, "roles", "person-roles", lines))
+    Ok(UserSection::new(lang, "roles", "user-roles", lines))
 }

@@ -55,8 +55,8 @@ pub(in crate::users) async fn show(
     };
     let template = PasswordLinkPage {
         shell: visitor.read(|view| visitor.shell(view, MenuSection::Users)).await?,
-        title: lang.with("person-link-title", "name", name),
-        text: lang.with("person-link-words", "until", format_expiry(lang, ends_ms)),
+        title: lang.with("user-link-title", "name", name),
+        text: lang.with("user-link-text", "until", format_expiry(lang, ends_ms)),
         link,
         href: href(id),
     };

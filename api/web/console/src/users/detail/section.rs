@@ -68,7 +68,7 @@ impl UserSection {
     /// Collapses the section if it is long.
     pub(super) fn collapse(self, lang: Lang) -> Self {
         let count = self.lines.len();
-        Self { folded: (count > MAX_EXPANDED_ROWS).then(|| lang.with("person-folded", "count", count)), ..self }
+        Self { folded: (count > MAX_EXPANDED_ROWS).then(|| lang.with("user-folded", "count", count)), ..self }
     }
 
     /// Returns whether the section has nothing to show.

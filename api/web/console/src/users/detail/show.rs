@@ -48,24 +48,24 @@ fn blocker_notice(
     let day = |ms: u64| time_format::format_date(lang, ms).text;
     Ok(match access_blocker::find_after_proof(view, user, &[Amr::Password, Amr::OneTimePassword])? {
         None | Some(AccessBlocker::FactorNotVerified) => None,
-        Some(AccessBlocker::FactorMissing) => Some((lang.text("person-needs-factor"), None)),
+        Some(AccessBlocker::FactorMissing) => Some((lang.text("user-needs-factor"), None)),
         Some(AccessBlocker::Suspended) if user.row.managed.as_ref().is_some_and(|managed| managed.suspended) => {
-            Some((lang.with("idm-suspended-there", "day", day(user.row.status_changed_ms)), None))
+            Some((lang.with("source-suspended-there", "day", day(user.row.status_changed_ms)), None))
         }
         Some(AccessBlocker::Suspended) => {
-            let message = lang.with("person-suspended", "day", day(user.row.status_changed_ms));
+            let message = lang.with("user-suspended", "day", day(user.row.status_changed_ms));
             let resume = is_allowed(visitor, view, Permission::UpdateUser(id))?;
             let resume =
-                resume.then(|| SectionButton::bulk_action(lang.text("people-let-in"), id, BulkActionKind::Resume, ""));
+                resume.then(|| SectionButton::bulk_action(lang.text("users-resume"), id, BulkActionKind::Resume, ""));
             Some((message, resume))
         }
         Some(AccessBlocker::Expired) => {
-            Some((lang.with("person-ended", "day", day(user.row.end_time_ms.saturating_sub(1))), None))
+            Some((lang.with("user-ended", "day", day(user.row.end_time_ms.saturating_sub(1))), None))
         }
-        Some(AccessBlocker::Unconfirmed) => Some((lang.text("idm-unconfirmed"), None)),
-        Some(AccessBlocker::TemporaryPassword) => Some((lang.text("person-temporary-password"), None)),
-        Some(AccessBlocker::AupUnsigned) => Some((lang.text("person-has-to-sign"), None)),
-        Some(AccessBlocker::ProfileIncomplete) => Some((lang.text("person-incomplete"), None)),
+        Some(AccessBlocker::Unconfirmed) => Some((lang.text("source-unconfirmed"), None)),
+        Some(AccessBlocker::TemporaryPassword) => Some((lang.text("user-temporary-password"), None)),
+        Some(AccessBlocker::AupUnsigned) => Some((lang.text("user-has-to-sign"), None)),
+        Some(AccessBlocker::ProfileIncomplete) => Some((lang.text("user-incomplete"), None)),
     })
 }
 
@@ -75,7 +75,7 @@ fn profile_facts(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, can
     let mut all = vec![("account-user-name", row.user_name.clone())];
     if can_read {
         all.extend(row.emails.iter().map(|email| ("account-email", email.value.clone())));
-        all.extend(row.managed.as_ref().map(|managed| ("idm-one", managed.manager.clone())));
+        all.extend(row.managed.as_ref().map(|managed| ("source-one", managed.manager.clone())));
         all.push(("field-affiliation", row.affiliation.clone()));
         all.push(("field-phone", row.phones.first().map(|phone| phone.value.clone()).unwrap_or_default()));
         all.push(("account-since", time_format::format_date(lang, row.created_ms).text));

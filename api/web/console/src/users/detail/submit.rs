@@ -48,16 +48,16 @@ enum UserActionOutcome {
 /// Returns the message for a domain error.
 fn error_message(lang: Lang, error: &DomainError) -> String {
     lang.text(match error.code {
-        "identity-taken" => "person-not-taken",
-        "erased" => "person-not-erased",
-        "last-administrator" => "person-not-last",
-        "own-role" => "refused-own-role",
-        "held-for-ever" => "person-not-held",
-        "upgrade-not-finalised" | "not-yet" => "person-not-yet",
-        "inactive" => "person-not-active",
-        "no-address" | "no-mails" | "outbox-full" => "person-not-mailed",
-        "no-rules" => "person-not-ruled",
-        _ => "person-not-possible",
+        "identity-taken" => "user-not-taken",
+        "erased" => "user-not-erased",
+        "last-administrator" => "user-not-last",
+        "own-role" => "denied-own-role",
+        "held-for-ever" => "user-not-held",
+        "upgrade-not-finalised" | "not-yet" => "user-not-yet",
+        "inactive" => "user-not-active",
+        "no-address" | "no-mails" | "outbox-full" => "user-not-emailed",
+        "no-rules" => "user-not-ruled",
+        _ => "user-not-possible",
     })
 }
 
@@ -143,7 +143,7 @@ async fn grant_role(
     let group = if role_name == MANAGER {
         match picker::parse_selection(visitor, GROUP, &GroupScope::managed(visitor).await?).await? {
             GroupSelection::Group { id, .. } => Some(id),
-            GroupSelection::Empty => return Ok(Err(FormErrors::single(GROUP, lang.text("people-need-group")))),
+            GroupSelection::Empty => return Ok(Err(FormErrors::single(GROUP, lang.text("users-need-group")))),
             GroupSelection::Unknown => return Ok(Err(FormErrors::single(GROUP, lang.text("tree-unknown")))),
         }
     } else {
@@ -217,7 +217,7 @@ async fn update_attribute_or_label(
     let (undo_action, value) = before.map_or((remove, ""), |value| (set, value.as_str()));
     let confirmation = confirm::confirmation_token(undo_action, &[]);
     let fields = [("act", undo_action.name()), (NAME, name.as_str()), (VALUE, value), ("sure", confirmation.as_str())];
-    Ok(Ok(FlashMessage::success(lang.text("person-done-note")).with_undo(href(id), &fields)))
+    Ok(Ok(FlashMessage::success(lang.text("user-done-note")).with_undo(href(id), &fields)))
 }
 
 /// Emails the user a link to set a new password, or shows the link.
@@ -240,7 +240,7 @@ async fn send_link(
         match sent.await? {
             Ok(to) => {
                 return Ok(UserActionOutcome::Message(FlashMessage::success(lang.with(
-                    "person-done-mailed",
+                    "user-done-emailed",
                     "address",
                     to,
                 ))));
@@ -267,7 +267,7 @@ async fn remove_user(
         }
         Ok(())
     });
-    let key = if action == UserAction::Erase { "person-done-erase" } else { "person-done-delete" };
+    let key = if action == UserAction::Erase { "user-done-erase" } else { "user-done-delete" };
     Ok(match result.await? {
         Ok(()) => UserActionOutcome::UserRemoved(FlashMessage::success(lang.with(key, "name", user_label(user)))),
         Err(error) => UserActionOutcome::Message(FlashMessage::failure(error_message(lang, &error))),
@@ -285,21 +285,21 @@ async fn execute(
         UserAction::EmailLink | UserAction::ShowLink => return send_link(visitor, user, action).await,
         UserAction::Delete | UserAction::Erase => return remove_user(visitor, user, action).await,
         UserAction::AddCertificate => {
-            (Some(CERTIFICATE), "person-done-added", link_or_unlink(visitor, id, action).await?)
+            (Some(CERTIFICATE), "user-done-added", link_or_unlink(visitor, id, action).await?)
         }
-        UserAction::AddKey => (Some(KEY), "person-done-added", link_or_unlink(visitor, id, action).await?),
-        UserAction::AddLogin => (Some(SUBJECT), "person-done-added", link_or_unlink(visitor, id, action).await?),
+        UserAction::AddKey => (Some(KEY), "user-done-added", link_or_unlink(visitor, id, action).await?),
+        UserAction::AddLogin => (Some(SUBJECT), "user-done-added", link_or_unlink(visitor, id, action).await?),
         UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::RemoveLogin => {
-            (None, "person-done-unlinked", link_or_unlink(visitor, id, action).await?)
+            (None, "user-done-unlinked", link_or_unlink(visitor, id, action).await?)
         }
         UserAction::SetAttribute | UserAction::SetLabel | UserAction::RemoveAttribute | UserAction::RemoveLabel => {
             match update_attribute_or_label(visitor, user, action).await? {
                 Ok(outcome) => return Ok(UserActionOutcome::Message(outcome)),
-                Err(error) => (Some(NAME), "person-done-note", Err(error)),
+                Err(error) => (Some(NAME), "user-done-note", Err(error)),
             }
         }
         UserAction::GrantRole => match grant_role(visitor, user).await? {
-            Ok(result) => (Some(ROLE), "person-done-role", result),
+            Ok(result) => (Some(ROLE), "user-done-role", result),
             Err(errors) => return Ok(UserActionOutcome::InvalidInput(errors)),
         },
         UserAction::RevokeRole => {
@@ -308,18 +308,18 @@ async fn execute(
             let result = run_in_transaction(visitor, |tx, realm| {
                 Ok(role::revoke(tx, &realm.key, role, RoleHolder::User(id), caller).into_result()?)
             });
-            (None, "person-done-role-withdrawn", result.await?)
+            (None, "user-done-role-revoked", result.await?)
         }
         UserAction::ResetFactors => {
             let _had_none = visitor.transact(|tx| factor::reset(tx, visitor.realm(), id, caller)).await?;
-            (None, "person-done-reset-factors", Ok(()))
+            (None, "user-done-reset-factors", Ok(()))
         }
         UserAction::SignOutEverywhere => {
             let result = run_in_transaction(visitor, |tx, realm| {
                 session::revoke_all_access(tx, &realm.key, id, caller)?.into_inner();
                 Ok(())
             });
-            (None, "person-done-end-access", result.await?)
+            (None, "user-done-end-access", result.await?)
         }
         UserAction::RevokeConsent => {
             let client = form.get("client").and_then(|id| ClientId::parse(id).ok());
@@ -333,7 +333,7 @@ async fn execute(
                 aup::require_new_signature(tx, &realm.key, id, caller).into_result()?;
                 Ok(())
             });
-            (None, "person-done-ask-again", result.await?)
+            (None, "user-done-ask-again", result.await?)
         }
         UserAction::RecordAupSignature => {
             let at_ms = match trim(form.get(DAY).unwrap_or_default()) {
@@ -352,7 +352,7 @@ async fn execute(
                 aup::sign_on_behalf(tx, &realm.key, id, at_ms, caller).into_result()?;
                 Ok(())
             });
-            (Some(DAY), "person-done-sign-for", result.await?)
+            (Some(DAY), "user-done-sign-for", result.await?)
         }
     };
     Ok(match (result, field) {

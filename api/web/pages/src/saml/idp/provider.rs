@@ -51,5 +51,5 @@ pub(super) async fn metadata(services: Services, call: PageCall) -> Result<Respo
 pub(super) async fn reject(visit: &PageRequest, reason: &SamlRequestError) -> Result<Response, PageError> {
     tracing::info!(reason = %reason, "request from a SAML application rejected");
     let is_malformed = matches!(reason, SamlRequestError::Message(error) if error.is_malformed());
-    crate::saml::page::render_rejection(visit, "saml-application-refused", &reason.to_string(), is_malformed).await
+    crate::saml::page::render_rejection(visit, "saml-application-rejected", &reason.to_string(), is_malformed).await
 }

@@ -70,7 +70,7 @@ async fn reject(visit: &PageRequest, reason: &SamlMessageError, is_sign_in: bool
     let is_malformed = matches!(reason, SamlMessageError::Invalid(error) if error.is_malformed());
     crate::saml::page::render_rejection(
         visit,
-        if is_sign_in { "saml-refused" } else { "saml-logout-refused" },
+        if is_sign_in { "saml-rejected" } else { "saml-logout-rejected" },
         &reason.to_string(),
         is_malformed,
     )

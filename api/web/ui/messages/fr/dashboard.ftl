@@ -24,8 +24,8 @@ overview-group-requests =
     }
 overview-waited =
     { $count ->
-        [one] En attente depuis { $span }.
-       *[other] La première attend depuis { $span }.
+        [one] En attente depuis { $duration }.
+       *[other] La première attend depuis { $duration }.
     }
 overview-review = Examiner
 overview-claims =
@@ -48,11 +48,11 @@ overview-accounts-used =
 overview-look-through = Passer en revue
 overview-ends = Beaucoup de comptes ou d’applications vont prendre fin d’un coup
 overview-ends-detail = Rien ne se passe sans votre accord.
-overview-mail = Aucun e-mail ne part
-overview-mail-detail = Des invitations et des liens attendent. La personne chargée du serveur de messagerie devrait vérifier.
+overview-email = Aucun e-mail ne part
+overview-email-detail = Des invitations et des liens attendent. La personne chargée du serveur de messagerie devrait vérifier.
 overview-ask = Demander de l’aide
-overview-rules = Les nouveaux membres n’ont aucune charte à accepter
-overview-rules-detail = On peut demander un compte, mais il n’y a pas encore de charte d’utilisation.
+overview-aup = Les nouveaux membres n’ont aucune charte à accepter
+overview-aup-detail = On peut demander un compte, mais il n’y a pas encore de charte d’utilisation.
 overview-write = La rédiger
 
 # How much the organisation was used. Each number stands before its words.
@@ -84,7 +84,7 @@ overview-history = Tout l’historique
 overview-what = Quoi
 overview-by = Par
 overview-when = Quand
-overview-ago = il y a { $span }
+overview-ago = il y a { $duration }
 
 # The cluster, in a line.
 overview-nodes =
@@ -94,7 +94,7 @@ overview-nodes =
        *[other] Les { $count } nœuds fonctionnent.
     }
 overview-nodes-some = { $answering } nœuds sur { $count } fonctionnent.
-overview-backup = La dernière sauvegarde date d’il y a { $span }.
+overview-backup = La dernière sauvegarde date d’il y a { $duration }.
 overview-no-backup = Il n’y a pas encore de sauvegarde.
 
 # Many accounts or applications that end at once.
@@ -104,12 +104,12 @@ overview-ends-title =
         [1] Un compte ou une application va prendre fin
        *[other] { $count } comptes et applications vont prendre fin
     }
-overview-ends-words = C’est plus que d’habitude ; rien ne se passe donc sans votre accord. Si cela vous semble anormal, n’acceptez pas et vérifiez d’où viennent les dates de fin.
+overview-ends-text = C’est plus que d’habitude ; rien ne se passe donc sans votre accord. Si cela vous semble anormal, n’acceptez pas et vérifiez d’où viennent les dates de fin.
 overview-ends-changed = La liste a changé entre-temps. Merci de la relire.
 overview-agree = Y mettre fin
 overview-who = De qui
 overview-what-comes = Ce qui est prévu
-overview-why = Pourquoi
+overview-explain = Pourquoi
 overview-suspended = Suspension
 overview-removed = Suppression
 overview-ended = La date de fin est passée

@@ -68,7 +68,7 @@ group-page-decide = Entscheiden
 group-page-end-title = Letzten Tag der Ausgewählten ändern
 group-page-end = Letzten Tag festlegen
 group-page-remove = Aus { $group } entfernen
-group-page-nobody = Sie haben niemanden ausgewählt, daher ist nichts geschehen.
+group-page-no-users = Sie haben niemanden ausgewählt, daher ist nichts geschehen.
 group-page-remove-title =
     { $count ->
         [one] 1 Person aus der Gruppe entfernen?
@@ -106,15 +106,15 @@ group-page-add-above = Sie kommen auch in { $group }, wenn sie dort noch nicht s
 group-page-add-who = Neue Mitglieder
 group-page-add-hint = Benutzernamen, E-Mail-Adressen oder Teile von Namen, eine Person pro Zeile. Sie können eine Liste einfügen.
 group-page-add-submit = Hinzufügen
-group-page-add-nobody = Schreiben Sie, wer hinzukommen soll.
+group-page-add-no-users = Schreiben Sie, wer hinzukommen soll.
 group-page-add-many = Höchstens { $count } Personen können auf einmal hinzukommen.
 group-page-add-unknown = So heißt hier niemand: { $names }
-group-page-whom = Wen meinen Sie mit „{ $text }“?
+group-page-subject = Wen meinen Sie mit „{ $text }“?
 
 group-page-managers = Um die Gruppe kümmern sich
-group-page-everybody-in = alle in { $group }
+group-page-all-members = alle in { $group }
 group-page-manager-title = Wer soll sich um { $group } kümmern?
-group-page-manager-words = Die Person entscheidet, wer in dieser Gruppe und in allen darunter ist.
+group-page-manager-text = Die Person entscheidet, wer in dieser Gruppe und in allen darunter ist.
 group-page-manager-who = Person
 group-page-manager-hint = Benutzername, E-Mail-Adresse oder ein Teil des Namens.
 group-page-manager-submit = Verwalter hinzufügen
@@ -150,14 +150,14 @@ group-page-new-below = Neue Gruppe darunter
 group-page-labels = Labels
 group-page-labels-change = Labels ändern
 group-page-labels-title = Labels von { $group }
-group-page-labels-words = Diese lesen Programme. Mit wlcg.optional-group erfahren Anwendungen von der Gruppe nur, wenn sie danach fragen.
+group-page-labels-text = Diese lesen Programme. Mit wlcg.optional-group erfahren Anwendungen von der Gruppe nur, wenn sie danach fragen.
 group-page-labels-hint = Eines pro Zeile, zum Beispiel example.org/site=Bonn
 group-page-no-label = Eines davon kann kein Label sein oder steht doppelt da.
 
 group-page-parent = Gruppe darüber
 group-page-move = Verschieben
 group-page-move-title = Wohin soll { $group }?
-group-page-move-words = Alle Gruppen darunter kommen mit. Anwendungen kennen sie danach unter ihrem neuen ganzen Namen.
+group-page-move-text = Alle Gruppen darunter kommen mit. Anwendungen kennen sie danach unter ihrem neuen ganzen Namen.
 group-page-move-is = Die Gruppe war schon dort.
 group-page-move-sure = { $group } verschieben?
 group-page-move-joins =
@@ -203,7 +203,7 @@ group-page-delete-first =
     }
 group-page-deleted = { $group } ist gelöscht.
 group-page-not-deleted = Die Gruppe ist noch da: Darunter hat sich etwas geändert, oder nur die Administration kann sie löschen.
-referrers-refuse = Löschen ist nicht möglich, solange es hier verwendet wird: { $list }.
+referrers-reject = Löschen ist nicht möglich, solange es hier verwendet wird: { $list }.
 referrers-cascade = Damit entfällt auch: { $list }.
 referrer-setting = Einstellung { $name }
 referrer-source = Identitätsquelle { $name }

@@ -24,8 +24,8 @@ overview-group-requests =
     }
 overview-waited =
     { $count ->
-        [one] In attesa da { $span }.
-       *[other] La prima è in attesa da { $span }.
+        [one] In attesa da { $duration }.
+       *[other] La prima è in attesa da { $duration }.
     }
 overview-review = Esamina
 overview-claims =
@@ -48,11 +48,11 @@ overview-accounts-used =
 overview-look-through = Controlla
 overview-ends = Molti account o applicazioni stanno per scadere insieme
 overview-ends-detail = Senza il Suo consenso non succede nulla.
-overview-mail = Le e-mail non partono
-overview-mail-detail = Inviti e link restano in attesa. Chi gestisce il server di posta dovrebbe controllare.
+overview-email = Le e-mail non partono
+overview-email-detail = Inviti e link restano in attesa. Chi gestisce il server di posta dovrebbe controllare.
 overview-ask = Chiedi aiuto
-overview-rules = I nuovi membri non accettano regole d’uso
-overview-rules-detail = È possibile richiedere un account, ma non ci sono ancora regole.
+overview-aup = I nuovi membri non accettano regole d’uso
+overview-aup-detail = È possibile richiedere un account, ma non ci sono ancora regole.
 overview-write = Scrivile
 
 # How much the organisation was used. Each number stands before its words.
@@ -84,7 +84,7 @@ overview-history = Tutta la cronologia
 overview-what = Che cosa
 overview-by = Da chi
 overview-when = Quando
-overview-ago = { $span } fa
+overview-ago = { $duration } fa
 
 # The cluster, in a line.
 overview-nodes =
@@ -94,7 +94,7 @@ overview-nodes =
        *[other] Tutti i { $count } nodi sono attivi.
     }
 overview-nodes-some = { $answering } nodi su { $count } sono attivi.
-overview-backup = L’ultimo backup è di { $span } fa.
+overview-backup = L’ultimo backup è di { $duration } fa.
 overview-no-backup = Non c’è ancora alcun backup.
 
 # Many accounts or applications that end at once.
@@ -104,12 +104,12 @@ overview-ends-title =
         [one] Un account o un’applicazione sta per scadere
        *[other] { $count } account e applicazioni stanno per scadere
     }
-overview-ends-words = È più del solito, quindi senza il Suo consenso non succede nulla. Se Le sembra sbagliato, non faccia nulla e verifichi da dove vengono le scadenze.
+overview-ends-text = È più del solito, quindi senza il Suo consenso non succede nulla. Se Le sembra sbagliato, non faccia nulla e verifichi da dove vengono le scadenze.
 overview-ends-changed = Nel frattempo l’elenco è cambiato. Lo ricontrolli.
 overview-agree = Lasciali scadere
 overview-who = Di chi
 overview-what-comes = Che cosa succede
-overview-why = Perché
+overview-explain = Perché
 overview-suspended = Sospensione
 overview-removed = Eliminazione
 overview-ended = La scadenza è passata

@@ -24,8 +24,8 @@ overview-group-requests =
     }
 overview-waited =
     { $count ->
-        [one] Waiting for { $span }.
-       *[other] The first has waited for { $span }.
+        [one] Waiting for { $duration }.
+       *[other] The first has waited for { $duration }.
     }
 overview-review = Review
 overview-claims =
@@ -48,11 +48,11 @@ overview-accounts-used =
 overview-look-through = Look through
 overview-ends = Many accounts or applications are about to end at once
 overview-ends-detail = Nothing happens until you agree.
-overview-mail = No mail gets out
-overview-mail-detail = Invitations and links wait. Whoever runs the mail server should look at it.
+overview-email = No mail gets out
+overview-email-detail = Invitations and links wait. Whoever runs the mail server should look at it.
 overview-ask = Ask for help
-overview-rules = New people agree to no rules of use
-overview-rules-detail = They can ask for an account, but there are no rules yet.
+overview-aup = New people agree to no rules of use
+overview-aup-detail = They can ask for an account, but there are no rules yet.
 overview-write = Write them
 
 # How much the organisation was used. Each number stands before its words.
@@ -84,7 +84,7 @@ overview-history = Whole history
 overview-what = What
 overview-by = By
 overview-when = When
-overview-ago = { $span } ago
+overview-ago = { $duration } ago
 
 # The cluster, in a line.
 overview-nodes =
@@ -94,7 +94,7 @@ overview-nodes =
        *[other] All { $count } nodes are up.
     }
 overview-nodes-some = { $answering } of { $count } nodes are up.
-overview-backup = The last backup is { $span } old.
+overview-backup = The last backup is { $duration } old.
 overview-no-backup = There is no backup yet.
 
 # Many accounts or applications that end at once.
@@ -104,12 +104,12 @@ overview-ends-title =
         [one] One account or application is about to end
        *[other] { $count } accounts and applications are about to end
     }
-overview-ends-words = That is more than usual, so nothing happens until you agree. If it looks wrong, leave it, and look at where the end dates come from.
+overview-ends-text = That is more than usual, so nothing happens until you agree. If it looks wrong, leave it, and look at where the end dates come from.
 overview-ends-changed = The list has changed meanwhile. Please look at it again.
 overview-agree = Let them end
 overview-who = Whose
 overview-what-comes = What comes
-overview-why = Why
+overview-explain = Why
 overview-suspended = Suspended
 overview-removed = Removed
 overview-ended = The end date has passed

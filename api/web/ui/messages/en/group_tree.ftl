@@ -68,7 +68,7 @@ group-page-decide = Decide
 group-page-end-title = Change the last day of those you have chosen
 group-page-end = Set last day
 group-page-remove = Remove from { $group }
-group-page-nobody = You have chosen nobody, so nothing has happened.
+group-page-no-users = You have chosen nobody, so nothing has happened.
 group-page-remove-title =
     { $count ->
         [one] Remove 1 person from the group?
@@ -106,15 +106,15 @@ group-page-add-above = They come into { $group } as well, if they are not in it 
 group-page-add-who = People to add
 group-page-add-hint = User names, e-mail addresses or parts of names, one a line. You can paste a list.
 group-page-add-submit = Add
-group-page-add-nobody = Say who should be added.
+group-page-add-no-users = Say who should be added.
 group-page-add-many = At most { $count } people can be added at once.
 group-page-add-unknown = Nobody here is called: { $names }
-group-page-whom = Whom do you mean by “{ $text }”?
+group-page-subject = Whom do you mean by “{ $text }”?
 
 group-page-managers = Looked after by
-group-page-everybody-in = everybody in { $group }
+group-page-all-members = everybody in { $group }
 group-page-manager-title = Who should look after { $group }?
-group-page-manager-words = They decide who is in this group and in all below it.
+group-page-manager-text = They decide who is in this group and in all below it.
 group-page-manager-who = Person
 group-page-manager-hint = User name, e-mail address or a part of the name.
 group-page-manager-submit = Add a manager
@@ -150,14 +150,14 @@ group-page-new-below = New group below
 group-page-labels = Labels
 group-page-labels-change = Change labels
 group-page-labels-title = Labels of { $group }
-group-page-labels-words = Programs read these. With wlcg.optional-group, applications learn of the group only when they ask for it.
+group-page-labels-text = Programs read these. With wlcg.optional-group, applications learn of the group only when they ask for it.
 group-page-labels-hint = One a line, such as example.org/site=Bonn
 group-page-no-label = One of these can't be a label, or stands twice.
 
 group-page-parent = Group above
 group-page-move = Move
 group-page-move-title = Where should { $group } be?
-group-page-move-words = All groups below it move with it. Applications know it by its new full name.
+group-page-move-text = All groups below it move with it. Applications know it by its new full name.
 group-page-move-is = The group was there already.
 group-page-move-sure = Move { $group }?
 group-page-move-joins =
@@ -203,7 +203,7 @@ group-page-delete-first =
     }
 group-page-deleted = { $group } is deleted.
 group-page-not-deleted = The group is still there: something below it has changed, or only an administrator can delete it.
-referrers-refuse = It cannot be deleted while it is used here: { $list }.
+referrers-reject = It cannot be deleted while it is used here: { $list }.
 referrers-cascade = This also removes: { $list }.
 referrer-setting = setting { $name }
 referrer-source = identity source { $name }

@@ -1,7 +1,7 @@
 # Ein neues Passwort per Mail.
 forgotten-link = Passwort vergessen?
 forgotten-title = Passwort vergessen?
-forgotten-words = Sagen Sie, welches Konto Ihres ist. Sie bekommen eine Mail mit einem Link, über den Sie ein neues Passwort wählen.
+forgotten-text = Sagen Sie, welches Konto Ihres ist. Sie bekommen eine Mail mit einem Link, über den Sie ein neues Passwort wählen.
 forgotten-submit = Link schicken
 forgotten-expired = Dieses Formular war abgelaufen. Bitte schicken Sie es noch einmal ab.
 forgotten-sent-title = Sehen Sie in Ihr Postfach

@@ -1,7 +1,7 @@
 # A new password by mail.
 forgotten-link = Mot de passe oublié ?
 forgotten-title = Mot de passe oublié ?
-forgotten-words = Indiquez votre compte. Vous recevrez par e-mail un lien pour choisir un nouveau mot de passe.
+forgotten-text = Indiquez votre compte. Vous recevrez par e-mail un lien pour choisir un nouveau mot de passe.
 forgotten-submit = M’envoyer le lien
 forgotten-expired = Ce formulaire avait expiré. Merci de l’envoyer de nouveau.
 forgotten-sent-title = Consultez votre messagerie

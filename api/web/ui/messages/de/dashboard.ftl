@@ -24,8 +24,8 @@ overview-group-requests =
     }
 overview-waited =
     { $count ->
-        [one] Wartet seit { $span }.
-       *[other] Die erste wartet seit { $span }.
+        [one] Wartet seit { $duration }.
+       *[other] Die erste wartet seit { $duration }.
     }
 overview-review = Ansehen
 overview-claims =
@@ -48,11 +48,11 @@ overview-accounts-used =
 overview-look-through = Durchsehen
 overview-ends = Viele Konten oder Anwendungen würden auf einmal enden
 overview-ends-detail = Es geschieht nichts, bis Sie zustimmen.
-overview-mail = Es gehen keine E-Mails hinaus
-overview-mail-detail = Einladungen und Links warten. Wer den Mailserver betreibt, sollte nachsehen.
+overview-email = Es gehen keine E-Mails hinaus
+overview-email-detail = Einladungen und Links warten. Wer den Mailserver betreibt, sollte nachsehen.
 overview-ask = Um Hilfe bitten
-overview-rules = Neue Personen stimmen keinen Nutzungsregeln zu
-overview-rules-detail = Sie können um ein Konto bitten, aber es gibt noch keine Regeln.
+overview-aup = Neue Personen stimmen keinen Nutzungsregeln zu
+overview-aup-detail = Sie können um ein Konto bitten, aber es gibt noch keine Regeln.
 overview-write = Schreiben
 
 # Wie viel die Organisation genutzt wurde. Jede Zahl steht vor ihren Worten.
@@ -84,7 +84,7 @@ overview-history = Ganzer Verlauf
 overview-what = Was
 overview-by = Durch
 overview-when = Wann
-overview-ago = vor { $span }
+overview-ago = vor { $duration }
 
 # Der Cluster, in einer Zeile.
 overview-nodes =
@@ -94,7 +94,7 @@ overview-nodes =
        *[other] Alle { $count } Server laufen.
     }
 overview-nodes-some = { $answering } von { $count } Servern laufen.
-overview-backup = Die letzte Sicherung ist { $span } alt.
+overview-backup = Die letzte Sicherung ist { $duration } alt.
 overview-no-backup = Es gibt noch keine Sicherung.
 
 # Viele Konten oder Anwendungen, die auf einmal enden.
@@ -104,12 +104,12 @@ overview-ends-title =
         [one] Ein Konto oder eine Anwendung würde enden
        *[other] { $count } Konten und Anwendungen würden enden
     }
-overview-ends-words = Das sind mehr als sonst. Darum geschieht nichts, bis Sie zustimmen. Sieht es falsch aus, lassen Sie es so und prüfen Sie, woher die Enddaten kommen.
+overview-ends-text = Das sind mehr als sonst. Darum geschieht nichts, bis Sie zustimmen. Sieht es falsch aus, lassen Sie es so und prüfen Sie, woher die Enddaten kommen.
 overview-ends-changed = Die Liste hat sich inzwischen geändert. Bitte sehen Sie sie noch einmal an.
 overview-agree = Enden lassen
 overview-who = Wessen
 overview-what-comes = Was kommt
-overview-why = Warum
+overview-explain = Warum
 overview-suspended = Wird gesperrt
 overview-removed = Wird gelöscht
 overview-ended = Das Enddatum ist vorbei

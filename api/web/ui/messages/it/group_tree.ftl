@@ -68,7 +68,7 @@ group-page-decide = Decidi
 group-page-end-title = Modifica l’ultimo giorno delle persone selezionate
 group-page-end = Imposta l’ultimo giorno
 group-page-remove = Rimuovi da { $group }
-group-page-nobody = Non ha selezionato nessuno, quindi non è cambiato nulla.
+group-page-no-users = Non ha selezionato nessuno, quindi non è cambiato nulla.
 group-page-remove-title =
     { $count ->
         [one] Rimuovere 1 persona dal gruppo?
@@ -106,15 +106,15 @@ group-page-add-above = Entrano anche in { $group }, se non ne fanno ancora parte
 group-page-add-who = Persone da aggiungere
 group-page-add-hint = Nomi utente, indirizzi e-mail o parti di nomi, uno per riga. Può incollare un elenco.
 group-page-add-submit = Aggiungi
-group-page-add-nobody = Indichi chi aggiungere.
+group-page-add-no-users = Indichi chi aggiungere.
 group-page-add-many = Si possono aggiungere al massimo { $count } persone alla volta.
 group-page-add-unknown = Qui nessuno si chiama così: { $names }
-group-page-whom = Chi intende con “{ $text }”?
+group-page-subject = Chi intende con “{ $text }”?
 
 group-page-managers = Responsabili
-group-page-everybody-in = tutti i membri di { $group }
+group-page-all-members = tutti i membri di { $group }
 group-page-manager-title = Chi deve gestire { $group }?
-group-page-manager-words = I responsabili decidono chi fa parte di questo gruppo e di tutti i suoi sottogruppi.
+group-page-manager-text = I responsabili decidono chi fa parte di questo gruppo e di tutti i suoi sottogruppi.
 group-page-manager-who = Persona
 group-page-manager-hint = Nome utente, indirizzo e-mail o una parte del nome.
 group-page-manager-submit = Aggiungi un responsabile
@@ -150,14 +150,14 @@ group-page-new-below = Nuovo sottogruppo
 group-page-labels = Etichette
 group-page-labels-change = Modifica le etichette
 group-page-labels-title = Etichette di { $group }
-group-page-labels-words = Le leggono i programmi. Con wlcg.optional-group le applicazioni vedono il gruppo solo se lo chiedono.
+group-page-labels-text = Le leggono i programmi. Con wlcg.optional-group le applicazioni vedono il gruppo solo se lo chiedono.
 group-page-labels-hint = Una per riga, per esempio example.org/site=Bonn
 group-page-no-label = Una di queste non può essere un’etichetta, o compare due volte.
 
 group-page-parent = Gruppo superiore
 group-page-move = Sposta
 group-page-move-title = Dove mettere { $group }?
-group-page-move-words = Tutti i suoi sottogruppi si spostano con esso. Le applicazioni lo conosceranno con il nuovo nome completo.
+group-page-move-text = Tutti i suoi sottogruppi si spostano con esso. Le applicazioni lo conosceranno con il nuovo nome completo.
 group-page-move-is = Il gruppo era già lì.
 group-page-move-sure = Spostare { $group }?
 group-page-move-joins =
@@ -203,7 +203,7 @@ group-page-delete-first =
     }
 group-page-deleted = { $group }: gruppo eliminato.
 group-page-not-deleted = Il gruppo esiste ancora: un sottogruppo è cambiato, oppure può eliminarlo solo un amministratore.
-referrers-refuse = Impossibile eliminare finché è in uso qui: { $list }.
+referrers-reject = Impossibile eliminare finché è in uso qui: { $list }.
 referrers-cascade = Viene rimosso anche: { $list }.
 referrer-setting = impostazione { $name }
 referrer-source = fonte di identità { $name }

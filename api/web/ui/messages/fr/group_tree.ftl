@@ -68,7 +68,7 @@ group-page-decide = Décider
 group-page-end-title = Changer le dernier jour des personnes sélectionnées
 group-page-end = Fixer le dernier jour
 group-page-remove = Retirer du groupe { $group }
-group-page-nobody = Vous n’avez sélectionné personne ; rien n’a changé.
+group-page-no-users = Vous n’avez sélectionné personne ; rien n’a changé.
 group-page-remove-title =
     { $count ->
         [one] Retirer { $number } personne du groupe ?
@@ -106,15 +106,15 @@ group-page-add-above = Ces personnes entrent aussi dans { $group }, si elles n�
 group-page-add-who = Personnes à ajouter
 group-page-add-hint = Noms d’utilisateur, adresses e-mail ou parties de noms, un par ligne. Vous pouvez coller une liste.
 group-page-add-submit = Ajouter
-group-page-add-nobody = Indiquez qui ajouter.
+group-page-add-no-users = Indiquez qui ajouter.
 group-page-add-many = On peut ajouter { $count } personnes au plus à la fois.
 group-page-add-unknown = Personne ne porte ce nom ici : { $names }
-group-page-whom = De qui s’agit-il : « { $text } » ?
+group-page-subject = De qui s’agit-il : « { $text } » ?
 
 group-page-managers = Responsables
-group-page-everybody-in = tous les membres du groupe { $group }
+group-page-all-members = tous les membres du groupe { $group }
 group-page-manager-title = Qui doit gérer { $group } ?
-group-page-manager-words = Les responsables décident qui est dans ce groupe et dans tous ses sous-groupes.
+group-page-manager-text = Les responsables décident qui est dans ce groupe et dans tous ses sous-groupes.
 group-page-manager-who = Personne
 group-page-manager-hint = Nom d’utilisateur, adresse e-mail ou partie du nom.
 group-page-manager-submit = Ajouter un responsable
@@ -150,14 +150,14 @@ group-page-new-below = Nouveau sous-groupe
 group-page-labels = Étiquettes
 group-page-labels-change = Modifier les étiquettes
 group-page-labels-title = Étiquettes : { $group }
-group-page-labels-words = Elles sont lues par des programmes. Avec wlcg.optional-group, les applications ne voient le groupe que si elles le demandent.
+group-page-labels-text = Elles sont lues par des programmes. Avec wlcg.optional-group, les applications ne voient le groupe que si elles le demandent.
 group-page-labels-hint = Une par ligne, par exemple example.org/site=Bonn
 group-page-no-label = L’une d’elles n’est pas une étiquette possible, ou figure deux fois.
 
 group-page-parent = Groupe parent
 group-page-move = Déplacer
 group-page-move-title = Où placer { $group } ?
-group-page-move-words = Tous ses sous-groupes le suivent. Les applications le connaîtront sous son nouveau nom complet.
+group-page-move-text = Tous ses sous-groupes le suivent. Les applications le connaîtront sous son nouveau nom complet.
 group-page-move-is = Le groupe était déjà à cet endroit.
 group-page-move-sure = Déplacer { $group } ?
 group-page-move-joins =
@@ -203,7 +203,7 @@ group-page-delete-first =
     }
 group-page-deleted = { $group } : groupe supprimé.
 group-page-not-deleted = Le groupe existe toujours : un sous-groupe a changé, ou seul un administrateur peut le supprimer.
-referrers-refuse = Suppression impossible tant que ces éléments y font référence : { $list }.
+referrers-reject = Suppression impossible tant que ces éléments y font référence : { $list }.
 referrers-cascade = Cela supprime aussi : { $list }.
 referrer-setting = paramètre { $name }
 referrer-source = source d’identités { $name }

@@ -1,7 +1,7 @@
 # A new password by mail.
 forgotten-link = Forgot your password?
 forgotten-title = Forgot your password?
-forgotten-words = Say which account is yours. You get a mail with a link, by which you choose a new password.
+forgotten-text = Say which account is yours. You get a mail with a link, by which you choose a new password.
 forgotten-submit = Send me the link
 forgotten-expired = This form had expired. Please send it once more.
 forgotten-sent-title = Look into your mailbox

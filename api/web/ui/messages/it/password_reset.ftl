@@ -1,7 +1,7 @@
 # A new password by mail.
 forgotten-link = Password dimenticata?
 forgotten-title = Password dimenticata?
-forgotten-words = Indichi il Suo account. Riceverà un’e-mail con un link per scegliere una nuova password.
+forgotten-text = Indichi il Suo account. Riceverà un’e-mail con un link per scegliere una nuova password.
 forgotten-submit = Inviami il link
 forgotten-expired = Questo modulo era scaduto. Lo invii di nuovo.
 forgotten-sent-title = Controlli la posta
